@@ -9,21 +9,21 @@ internal sealed class Feed(int jobs, Timing timing) : Scenario
     {
         await node.StartAsync();
         await Jobs.PutAsync(node, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
-        report.Add("CPU per thousand fires, alone", await CostAsync(node, node), "s");
+        report.Add("CPU per thousand fires, alone", await MeasureCpuPerThousandFiresAsync(node, node), "s");
 
-        await using var reader = node.Another();
+        await using var reader = node.CreateSibling();
         await reader.StartAsync("akka.cluster.roles=api", $"akka.cluster.seed-nodes={node.Address}", "dcron.node.name=reader");
         await reader.UntilAsync("the other node lists all jobs", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(reader) == jobs);
-        report.Add("CPU per thousand fires, with another api node", await CostAsync(node, node), "s");
-        report.Add("CPU of that node per thousand fires", await CostAsync(reader, node), "s");
+        report.Add("CPU per thousand fires, with another api node", await MeasureCpuPerThousandFiresAsync(node, node), "s");
+        report.Add("CPU of that node per thousand fires", await MeasureCpuPerThousandFiresAsync(reader, node), "s");
     }
 
-    private async Task<double> CostAsync(NodeUnderTest measured, NodeUnderTest scheduler)
+    private async Task<double> MeasureCpuPerThousandFiresAsync(NodeUnderTest measured, NodeUnderTest scheduler)
     {
         await timing.SettleAsync();
-        _ = scheduler.RunningId;
-        var cpu = new CpuMeter(measured.RunningId);
-        await timing.PassAsync();
+        _ = scheduler.RunningProcessId;
+        var cpu = new CpuMeter(measured.RunningProcessId);
+        await timing.WaitForMeasurementAsync();
         return cpu.Cores / (jobs / 1000.0);
     }
 }

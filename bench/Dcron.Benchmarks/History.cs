@@ -7,28 +7,28 @@ namespace Dcron.Benchmarks;
 /// <summary>Queries a node's history over HTTP, so that it works with every store.</summary>
 internal static class History
 {
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Waits until every job has an execution for each second of the window, or until the timeout.</summary>
     /// <returns>The runs found, and the seconds that elapsed before the last query.</returns>
-    public static async Task<(Runs Runs, double Lag)> AwaitAsync(NodeUnderTest node, Window window, int jobs, TimeSpan patience)
+    public static async Task<(Runs Runs, double Lag)> WaitForRunsAsync(NodeUnderTest node, Window window, int jobs, TimeSpan timeout)
     {
         // Let the window end first, or the node would also count upcoming runs.
-        await Task.Delay(Step, TimeProvider.System);
+        await Task.Delay(PollInterval, TimeProvider.System);
         // Poll only the last second at first: it is cheap to count and is recorded last.
-        var asked = new Window(window.To - 1, 1);
+        var queried = new Window(window.To - 1, 1);
         for (var since = TimeProvider.System.GetTimestamp(); ;)
         {
             var lag = TimeProvider.System.GetElapsedTime(since);
-            var runs = await CountAsync(node, asked);
-            if (runs.Count < jobs * (long)asked.Seconds && lag < patience) await Task.Delay(Step, TimeProvider.System);
-            else if (asked == window) return (runs, lag.TotalSeconds);
-            else asked = window;
+            var runs = await CountAsync(node, queried);
+            if (runs.Count < jobs * (long)queried.Seconds && lag < timeout) await Task.Delay(PollInterval, TimeProvider.System);
+            else if (queried == window) return (runs, lag.TotalSeconds);
+            else queried = window;
         }
     }
 
     /// <summary>Returns the attempt start times of a job's latest executions, grouped by execution.</summary>
-    public static async Task<List<DateTimeOffset[]>> StartsAsync(NodeUnderTest node, string job)
+    public static async Task<List<DateTimeOffset[]>> GetStartTimesAsync(NodeUnderTest node, string job)
     {
         var page = await node.Http.GetFromJsonAsync<JsonElement>($"api/jobs/{job}/executions?limit=1000");
         return [.. page.GetProperty("items").EnumerateArray().Select(execution => execution.GetProperty("attempts").EnumerateArray()
@@ -38,16 +38,16 @@ internal static class History
 
     private static async Task<Runs> CountAsync(NodeUnderTest node, Window window)
     {
-        var chart = await node.Http.GetFromJsonAsync<JsonElement>($"api/timeline?from={Text(window.From)}&to={Text(window.To)}&step={window.Seconds}s");
+        var chart = await node.Http.GetFromJsonAsync<JsonElement>($"api/timeline?from={FormatTime(window.From)}&to={FormatTime(window.To)}&step={window.Seconds}s");
         var step = chart.GetProperty("items")[0];
-        return new Runs(step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0, Late("median"), Late("p99"), Late("worst"));
+        return new Runs(step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0, GetLateness("median"), GetLateness("p99"), GetLateness("worst"));
 
-        double Late(string name) => step.GetProperty("late") is { ValueKind: JsonValueKind.Object } late
+        double GetLateness(string name) => step.GetProperty("late") is { ValueKind: JsonValueKind.Object } late
             ? double.Parse(late.GetProperty(name).GetString()![..^"ms".Length], CultureInfo.InvariantCulture)
             : double.PositiveInfinity;
     }
 
-    private static string Text(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
+    private static string FormatTime(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
 }
 
 /// <summary>The number of successful runs in a window, and their start lateness in milliseconds.</summary>

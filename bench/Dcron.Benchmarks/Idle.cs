@@ -8,24 +8,24 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await using var executor = node.Another();
-        executor.Begin(["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={node.Address}"]);
+        await using var executor = node.CreateSibling();
+        executor.StartWithoutWaiting(["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={node.Address}"]);
         await executor.UntilAsync("the executor is known", TimeSpan.FromMinutes(2), async () =>
             (await node.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
         var minute = TimeProvider.System.GetUtcNow().AddMinutes(30).Minute;
         await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *"))));
         await timing.SettleAsync();
 
-        var (ofNode, ofExecutor) = (new CpuMeter(node.RunningId), new CpuMeter(executor.RunningId));
-        await timing.PassAsync();
-        Add("node", node.RunningId, ofNode, 120);
-        Add("executor", executor.RunningId, ofExecutor, 70);
+        var (ofNode, ofExecutor) = (new CpuMeter(node.RunningProcessId), new CpuMeter(executor.RunningProcessId));
+        await timing.WaitForMeasurementAsync();
+        Add("node", node.RunningProcessId, ofNode, 120);
+        Add("executor", executor.RunningProcessId, ofExecutor, 70);
 
-        void Add(string name, int process, CpuMeter cpu, double mostMiB)
+        void Add(string name, int process, CpuMeter cpu, double maxMiB)
         {
             report.Add($"{name}: CPU, of one core", cpu.Cores * 100, "%", below: 2);
-            report.Add($"{name}: RSS", Measures.ResidentMiB(process), "MiB", below: mostMiB);
-            report.Add($"{name}: of that its own, without the program's files", Measures.OwnMiB(process), "MiB");
+            report.Add($"{name}: RSS", Measures.ResidentMiB(process), "MiB", below: maxMiB);
+            report.Add($"{name}: of that its own, without the program's files", Measures.PrivateMiB(process), "MiB");
         }
     }
 }

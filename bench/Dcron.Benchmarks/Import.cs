@@ -10,34 +10,34 @@ internal sealed class Import(int jobs) : Scenario
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await ByCrontabAsync(node, report);
-        await ByHttpAsync(node, report);
-        report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningId), "MiB");
+        await MeasureCrontabImportAsync(node, report);
+        await MeasureHttpImportAsync(node, report);
+        report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningProcessId), "MiB");
     }
 
-    private async Task ByCrontabAsync(NodeUnderTest node, Report report)
+    private async Task MeasureCrontabImportAsync(NodeUnderTest node, Report report)
     {
-        var crontab = node.FileFor("crontab");
-        await File.WriteAllLinesAsync(crontab, Enumerable.Range(0, jobs).Select(i => $"{Minute(i) % 60} {Minute(i) / 60} * * * true {i}"));
-        var cpu = new CpuMeter(node.RunningId);
+        var crontab = node.GetFilePath("crontab");
+        await File.WriteAllLinesAsync(crontab, Enumerable.Range(0, jobs).Select(i => $"{GetMinuteOfDay(i) % 60} {GetMinuteOfDay(i) / 60} * * * true {i}"));
+        var cpu = new CpuMeter(node.RunningProcessId);
         var since = TimeProvider.System.GetTimestamp();
         using var dcron = NodeUnderTest.Launch("dcron.dll", ["--endpoint", node.Endpoint.ToString(), "crontab", "import", "--timezone", "UTC", crontab]);
-        var said = new List<string>();
-        NodeUnderTest.Listen(dcron, line => { lock (said) said.Add(line); });
+        var output = new List<string>();
+        NodeUnderTest.CaptureOutput(dcron, line => { lock (output) output.Add(line); });
         await dcron.WaitForExitAsync();
         var took = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
-        if (dcron.ExitCode != 0) throw new BenchException($"dcron crontab import ended with {dcron.ExitCode}: {string.Join(" | ", said.TakeLast(3))}");
+        if (dcron.ExitCode != 0) throw new BenchException($"dcron crontab import ended with {dcron.ExitCode}: {string.Join(" | ", output.TakeLast(3))}");
 
         report.Add("dcron crontab import", took, "s", below: jobs <= 10_000 ? 10 : null);
         report.Add("CPU of the node meanwhile", cpu.Seconds, "s");
         report.Add("jobs listed afterwards", await Jobs.CountAsync(node), "", exactly: jobs);
     }
 
-    private async Task ByHttpAsync(NodeUnderTest node, Report report)
+    private async Task MeasureHttpImportAsync(NodeUnderTest node, Report report)
     {
-        var cpu = new CpuMeter(node.RunningId);
+        var cpu = new CpuMeter(node.RunningProcessId);
         var since = TimeProvider.System.GetTimestamp();
-        var millis = await Jobs.PutAsync(node, jobs, i => ($"http-{i:000000}", Jobs.Noop($"{Minute(i) % 60} {Minute(i) / 60} * * *")));
+        var millis = await Jobs.PutAsync(node, jobs, i => ($"http-{i:000000}", Jobs.Noop($"{GetMinuteOfDay(i) % 60} {GetMinuteOfDay(i) / 60} * * *")));
         report.Add($"PUT by {Jobs.Connections} connections", TimeProvider.System.GetElapsedTime(since).TotalSeconds, "s", below: jobs <= 10_000 ? 10 : null);
         report.Add("CPU of the node for the PUTs", cpu.Seconds, "s");
         report.Add("answer to a PUT, p50", Measures.Percentile(millis, 0.5), "ms");
@@ -45,5 +45,5 @@ internal sealed class Import(int jobs) : Scenario
         report.Add("jobs listed after both", await Jobs.CountAsync(node), "", exactly: 2 * jobs);
     }
 
-    private int Minute(int i) => (int)((long)i * MinutesPerDay / jobs);
+    private int GetMinuteOfDay(int i) => (int)((long)i * MinutesPerDay / jobs);
 }

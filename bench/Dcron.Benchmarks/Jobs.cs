@@ -23,7 +23,7 @@ internal static class Jobs
         {
             var (name, document) = job(i);
             var since = TimeProvider.System.GetTimestamp();
-            for (var tries = 1; !await PutAsync(node, name, document, cancel); tries++)
+            for (var tries = 1; !await TryPutAsync(node, name, document, cancel); tries++)
                 if (tries == MaxTries) throw new BenchException($"PUT {name} was answered by 503 {MaxTries} times");
             millis.Add(TimeProvider.System.GetElapsedTime(since).TotalMilliseconds);
         });
@@ -40,13 +40,13 @@ internal static class Jobs
         var since = TimeProvider.System.GetTimestamp();
         using var answer = await node.Http.PostAsync("api/jobs:apply", body);
         var took = TimeProvider.System.GetElapsedTime(since);
-        using var told = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
-        var summary = told.RootElement.GetProperty("summary");
+        using var json = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+        var summary = json.RootElement.GetProperty("summary");
         return summary.GetProperty("refused").GetInt32() == 0 ? took : throw new BenchException($"not all jobs were applied: {summary}");
     }
 
     // Returns false on 503, which the caller retries.
-    private static async Task<bool> PutAsync(NodeUnderTest node, string name, string document, CancellationToken cancel)
+    private static async Task<bool> TryPutAsync(NodeUnderTest node, string name, string document, CancellationToken cancel)
     {
         using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(document)) { Headers = { ContentType = new MediaTypeHeaderValue("application/json") } };
         using var answer = await node.Http.PutAsync($"api/jobs/{name}", body, cancel);

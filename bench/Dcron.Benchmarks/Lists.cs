@@ -30,15 +30,15 @@ internal sealed class Lists(int jobs) : Scenario
         await ApplyAsync(node, jobs);
         foreach (var (name, query) in Pages)
         {
-            for (var i = 0; i < Math.Min(jobs, WarmUp); i++) await ReadAsync(node, query(i));
+            for (var i = 0; i < Math.Min(jobs, WarmUp); i++) await MeasurePageAsync(node, query(i));
             var millis = new List<double>();
-            for (var i = 0; i < Math.Min(jobs, Requests); i++) millis.Add(await ReadAsync(node, query(WarmUp + i)));
+            for (var i = 0; i < Math.Min(jobs, Requests); i++) millis.Add(await MeasurePageAsync(node, query(WarmUp + i)));
             millis.Sort();
             report.Add($"{name}, p50", Measures.Percentile(millis, 0.5), "ms");
             report.Add($"{name}, p95", Measures.Percentile(millis, 0.95), "ms", below: 30);
         }
 
-        report.Add("RSS", Measures.ResidentMiB(node.RunningId), "MiB");
+        report.Add("RSS", Measures.ResidentMiB(node.RunningProcessId), "MiB");
     }
 
     /// <summary>Creates daily jobs, and waits until the job list contains all of them.</summary>
@@ -54,7 +54,7 @@ internal sealed class Lists(int jobs) : Scenario
     }
 
     /// <summary>Returns the time to the last byte of a page, in milliseconds.</summary>
-    public static async Task<double> ReadAsync(NodeUnderTest node, string query)
+    public static async Task<double> MeasurePageAsync(NodeUnderTest node, string query)
     {
         var since = TimeProvider.System.GetTimestamp();
         using var answer = await node.Http.GetAsync("api/jobs?limit=100" + query);
@@ -75,17 +75,17 @@ internal sealed class Readers(int jobs, int seconds) : Scenario
         await node.StartAsync();
         await Lists.ApplyAsync(node, jobs);
         var millis = new ConcurrentBag<double>();
-        var cpu = new CpuMeter(node.RunningId);
+        var cpu = new CpuMeter(node.RunningProcessId);
         using var end = new CancellationTokenSource(TimeSpan.FromSeconds(seconds), TimeProvider.System);
         await Task.WhenAll(Enumerable.Range(0, Count).Select(async reader =>
         {
-            while (!end.IsCancellationRequested) millis.Add(await Lists.ReadAsync(node, $"&label=team=t{reader % 20}&sort=next"));
+            while (!end.IsCancellationRequested) millis.Add(await Lists.MeasurePageAsync(node, $"&label=team=t{reader % 20}&sort=next"));
         }));
         var sorted = millis.Order().ToList();
         report.Add("pages a second", sorted.Count / (double)seconds);
         report.Add("a page, p50", Measures.Percentile(sorted, 0.5), "ms");
         report.Add("a page, p99", Measures.Percentile(sorted, 0.99), "ms");
         report.Add("CPU of the node, cores in use", cpu.Cores);
-        report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningId), "MiB");
+        report.Add("RSS, peak", Measures.PeakResidentMiB(node.RunningProcessId), "MiB");
     }
 }

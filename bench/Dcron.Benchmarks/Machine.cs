@@ -14,21 +14,21 @@ internal sealed record Machine(
         var folder = Path.GetTempPath();
         return new Machine(
             typeof(Machine).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()?.InformationalVersion ?? "unknown",
-            Field("/proc/cpuinfo", "model name", "unknown CPU"),
+            ReadProcField("/proc/cpuinfo", "model name", "unknown CPU"),
             Environment.ProcessorCount,
-            double.Parse(Field("/proc/meminfo", "MemTotal", "0").Replace("kB", "").Trim(), CultureInfo.InvariantCulture) / 1024 / 1024,
+            double.Parse(ReadProcField("/proc/meminfo", "MemTotal", "0").Replace("kB", "").Trim(), CultureInfo.InvariantCulture) / 1024 / 1024,
             File.ReadAllText("/proc/sys/kernel/osrelease").Trim(),
             RuntimeInformation.FrameworkDescription,
             folder,
             new DriveInfo(folder).DriveFormat,
-            FlushMillisIn(folder),
+            MeasureFlushMillis(folder),
             double.Parse(File.ReadAllText("/proc/loadavg").Split(' ')[0], CultureInfo.InvariantCulture));
     }
 
-    private static string Field(string file, string name, string missing) =>
+    private static string ReadProcField(string file, string name, string missing) =>
         File.ReadLines(file).FirstOrDefault(l => l.StartsWith(name, StringComparison.Ordinal)) is { } line ? line[(line.IndexOf(':') + 1)..].Trim() : missing;
 
-    private static double FlushMillisIn(string folder)
+    private static double MeasureFlushMillis(string folder)
     {
         var path = Path.Combine(folder, $"dcron-bench-flush-{Environment.ProcessId}");
         using var file = new FileStream(path, FileMode.Create, FileAccess.Write, FileShare.None, 1, FileOptions.DeleteOnClose);

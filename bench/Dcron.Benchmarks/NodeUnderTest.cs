@@ -6,13 +6,13 @@ namespace Dcron.Benchmarks;
 /// <summary>A real dcrond process on loopback, configured by single.conf, with SQLite in a temporary directory.</summary>
 internal sealed partial class NodeUnderTest : IAsyncDisposable
 {
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan StopTimeout = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     private const int MaxConnections = 256;
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-").FullName;
     private readonly int[] ports = FreePorts.Next(2);
     private readonly List<string> log;
     private Process? process;
@@ -22,7 +22,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     {
         (Settings, this.log) = (settings, log ?? []);
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
-        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsOwn(shown);
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsClusterCertificate(shown);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
     }
 
@@ -38,10 +38,10 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     /// <summary>Null if the node is not running.</summary>
     public int? ProcessId => process is { HasExited: false } running ? running.Id : null;
 
-    public int RunningId => ProcessId ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
+    public int RunningProcessId => ProcessId ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
 
     /// <summary>Returns a path in the node's temporary directory.</summary>
-    public string FileFor(string name) => Path.Combine(folder, name);
+    public string GetFilePath(string name) => Path.Combine(directory, name);
 
     public IReadOnlyList<string> Log
     {
@@ -49,38 +49,38 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     }
 
     /// <summary>Size of the databases, in MiB.</summary>
-    public double StoredMiB => Directory.EnumerateFiles(folder, "*.db*").Sum(f => new FileInfo(f).Length) / 1024.0 / 1024;
+    public double StoredMiB => Directory.EnumerateFiles(directory, "*.db*").Sum(f => new FileInfo(f).Length) / 1024.0 / 1024;
 
     /// <summary>Size of all files in the data directory, in MiB.</summary>
-    public double DataMiB => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0) / 1024.0 / 1024;
+    public double DataMiB => new DirectoryInfo(directory).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0) / 1024.0 / 1024;
 
     /// <summary>Starts the node, reusing the data of any earlier run, and returns how long it took to become ready.</summary>
     /// <param name="more">Scenario-specific settings in the format of <c>--set</c>.</param>
     public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)
     {
         var since = TimeProvider.System.GetTimestamp();
-        Begin(more);
-        await UntilAsync("the node is ready", StartWithin, async () => (await Http.GetAsync("health/ready")).IsSuccessStatusCode);
+        StartWithoutWaiting(more);
+        await UntilAsync("the node is ready", StartTimeout, async () => (await Http.GetAsync("health/ready")).IsSuccessStatusCode);
         return TimeProvider.System.GetElapsedTime(since);
     }
 
     /// <summary>Starts the node without waiting for readiness, for nodes that have no HTTP API.</summary>
-    public void Begin(IReadOnlyList<string> more)
+    public void StartWithoutWaiting(IReadOnlyList<string> more)
     {
-        var config = FileFor("node.conf") is var own && File.Exists(own) ? own : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
-        process = Launch("dcrond.dll", ["--config", config, .. Options(more)]);
-        Listen(process, Note);
+        var config = GetFilePath("node.conf") is var own && File.Exists(own) ? own : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
+        process = Launch("dcrond.dll", ["--config", config, .. BuildSetArguments(more)]);
+        CaptureOutput(process, AppendToLog);
     }
 
     /// <summary>Creates a node that shares this node's settings and log, but has its own directory and ports.</summary>
-    public NodeUnderTest Another() => new(Settings, log);
+    public NodeUnderTest CreateSibling() => new(Settings, log);
 
     /// <summary>Sends SIGTERM, and returns how long the node took to exit.</summary>
     public async Task<TimeSpan> StopAsync()
     {
         var since = TimeProvider.System.GetTimestamp();
-        using (var kill = Process.Start("kill", ["-TERM", $"{RunningId}"])) await kill.WaitForExitAsync();
-        using var deadline = new CancellationTokenSource(StopWithin, TimeProvider.System);
+        using (var kill = Process.Start("kill", ["-TERM", $"{RunningProcessId}"])) await kill.WaitForExitAsync();
+        using var deadline = new CancellationTokenSource(StopTimeout, TimeProvider.System);
         await process!.WaitForExitAsync(deadline.Token);
         return TimeProvider.System.GetElapsedTime(since);
     }
@@ -99,7 +99,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         var since = TimeProvider.System.GetTimestamp();
         while (TimeProvider.System.GetElapsedTime(since) < within)
         {
-            _ = RunningId;
+            _ = RunningProcessId;
             try
             {
                 if (await isTrue()) return;
@@ -109,7 +109,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
                 // The node is not listening yet.
             }
 
-            await Task.Delay(Step, TimeProvider.System);
+            await Task.Delay(PollInterval, TimeProvider.System);
         }
 
         throw new BenchException($"after {within.TotalSeconds:0} s still not: {what}");
@@ -117,10 +117,10 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     /// <summary>Starts a program, with its output redirected.</summary>
     public static Process Launch(string program, IEnumerable<string> arguments) => Process.Start(
-        new ProcessStartInfo("dotnet", [Executable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        new ProcessStartInfo("dotnet", [FindExecutable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
 
     /// <summary>Returns a program's path under DCRON_PUBLISHED, or next to the benchmark if that is unset. The CLI also falls back, because CI does not publish it.</summary>
-    public static string Executable(string program)
+    public static string FindExecutable(string program)
     {
         var beside = Path.Combine(AppContext.BaseDirectory, program);
         if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not { Length: > 0 } published) return beside;
@@ -128,10 +128,10 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         return program == "dcron.dll" && !File.Exists(path) ? beside : path;
     }
 
-    public static void Listen(Process process, Action<string> take)
+    public static void CaptureOutput(Process process, Action<string> onLine)
     {
-        process.OutputDataReceived += (_, e) => { if (e.Data is { } line) take(line); };
-        process.ErrorDataReceived += (_, e) => { if (e.Data is { } line) take(line); };
+        process.OutputDataReceived += (_, e) => { if (e.Data is { } line) onLine(line); };
+        process.ErrorDataReceived += (_, e) => { if (e.Data is { } line) onLine(line); };
         process.BeginOutputReadLine();
         process.BeginErrorReadLine();
     }
@@ -139,7 +139,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // A shim outlives its node, and its commands would disturb the next measurement.
-        var shims = ProcessId is { } running ? Measures.ShimsOf(running) : [];
+        var shims = ProcessId is { } running ? Measures.FindShims(running) : [];
         await KillAsync();
         foreach (var shim in shims)
         {
@@ -149,14 +149,14 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
         process?.Dispose();
         Http.Dispose();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
-    private IEnumerable<string> Options(IReadOnlyList<string> more)
+    private IEnumerable<string> BuildSetArguments(IReadOnlyList<string> more)
     {
         string[] all =
         [
-            $"dcron.data-dir={folder}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            $"dcron.data-dir={directory}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
             "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text",
             // A long timeout, because a million executions are counted while the cores are busy.
             "dcron.client.timeout=60s", .. more, .. Settings,
@@ -164,7 +164,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         return all.SelectMany(s => new[] { "--set", s });
     }
 
-    private void Note(string line)
+    private void AppendToLog(string line)
     {
         lock (log) log.Add(line);
     }

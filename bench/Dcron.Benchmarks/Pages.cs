@@ -6,13 +6,13 @@ namespace Dcron.Benchmarks;
 internal sealed class Pages(int jobs, int running, int browsers, Timing timing) : Scenario
 {
     private const int Rounds = 12;
-    private const int EachSecond = 20;
+    private const int JobsPerSecond = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(700);
-    private static readonly string[] Looked = ["", "jobs", "timeline", "nodes", "jobs?state=running"];
+    private static readonly string[] PagePaths = ["", "jobs", "timeline", "nodes", "jobs?state=running"];
 
     // Times a search from keystroke to result row inside the browser, which excludes the benchmark's own delays.
-    private const string Search = """
+    private const string SearchScript = """
         text => new Promise((found, lost) => {
           const box = document.querySelector('.filters input[type=search]'), begun = performance.now();
           const look = () => {
@@ -31,11 +31,11 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await node.StartAsync([$"dcron.executor.max-running={running + (10 * EachSecond)}"]);
+        await node.StartAsync([$"dcron.executor.max-running={running + (10 * JobsPerSecond)}"]);
         await Lists.ApplyAsync(node, jobs);
         await Jobs.PutAsync(node, running, i => ($"long-{i:0000}", """{"schedule": "@manually", "work": {"kind": "shell", "command": "exec sleep 240"} }"""));
         await Parallel.ForAsync(0, running, async (i, cancel) => (await node.Http.PostAsync($"api/jobs/long-{i:0000}/run", null, cancel)).EnsureSuccessStatusCode());
-        await Jobs.PutAsync(node, EachSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
+        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
 
         using var playwright = await Playwright.CreateAsync();
         await using var browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = "/usr/bin/chromium", Args = ["--disable-background-networking", "--disable-component-update", "--disable-sync"] });
@@ -43,7 +43,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         var page = await MeasurePageAsync(report, browser, node.Endpoint, "jobs", "jobs", "table.rows tbody tr.job a");
         await MeasureSearchAsync(report, page);
         await page.CloseAsync();
-        await MeasureManyAsync(node, report, browser);
+        await MeasureOpenPagesAsync(node, report, browser);
     }
 
     private static async Task<IPage> MeasurePageAsync(Report report, IBrowser browser, Uri node, string address, string name, string content)
@@ -60,7 +60,7 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
             await Task.Delay(Pause, TimeProvider.System);
         }
 
-        Add(report, $"page '{name}' is there", millis, 1500);
+        ReportLatency(report, $"page '{name}' is there", millis, 1500);
         return page;
     }
 
@@ -69,36 +69,36 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
         var millis = new List<double>();
         for (var i = 0; i < Rounds; i++)
         {
-            millis.Add(await page.EvaluateAsync<double>(Search, $"{(jobs / 2) + (i * 97 % (jobs / 2)):000000}"));
+            millis.Add(await page.EvaluateAsync<double>(SearchScript, $"{(jobs / 2) + (i * 97 % (jobs / 2)):000000}"));
             await Task.Delay(Pause, TimeProvider.System);
         }
 
-        Add(report, "a search is answered", millis, 300);
+        ReportLatency(report, "a search is answered", millis, 300);
     }
 
     // A separate API node serves the pages, as it might behind a load balancer.
-    private async Task MeasureManyAsync(NodeUnderTest node, Report report, IBrowser browser)
+    private async Task MeasureOpenPagesAsync(NodeUnderTest node, Report report, IBrowser browser)
     {
-        await using var face = new NodeUnderTest([]);
-        await face.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
+        await using var apiNode = new NodeUnderTest([]);
+        await apiNode.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
         await timing.SettleAsync();
-        var (without, _) = await MeasureCpuAsync(node, face);
-        for (var i = 0; i < browsers; i++) await (await browser.NewPageAsync()).GotoAsync(new Uri(face.Endpoint, Looked[i % Looked.Length]).AbsoluteUri);
+        var (without, _) = await MeasureCpuAsync(node, apiNode);
+        for (var i = 0; i < browsers; i++) await (await browser.NewPageAsync()).GotoAsync(new Uri(apiNode.Endpoint, PagePaths[i % PagePaths.Length]).AbsoluteUri);
         await timing.SettleAsync();
-        var (with, shown) = await MeasureCpuAsync(node, face);
+        var (with, shown) = await MeasureCpuAsync(node, apiNode);
         report.Add("CPU of the node that schedules, without pages", without, "%");
         report.Add($"the same with {browsers} pages of the other", with, "%", below: without + 5);
         report.Add("CPU of the node that shows them", shown, "%");
     }
 
-    private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest face)
+    private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest apiNode)
     {
-        var (scheduler, api) = (new CpuMeter(node.RunningId), new CpuMeter(face.RunningId));
-        await timing.PassAsync();
+        var (scheduler, api) = (new CpuMeter(node.RunningProcessId), new CpuMeter(apiNode.RunningProcessId));
+        await timing.WaitForMeasurementAsync();
         return (scheduler.Cores * 100, api.Cores * 100);
     }
 
-    private static void Add(Report report, string what, List<double> millis, double below)
+    private static void ReportLatency(Report report, string what, List<double> millis, double below)
     {
         millis.Sort();
         report.Add($"{what}, median", Measures.Percentile(millis, 0.5), "ms");

@@ -6,21 +6,21 @@ namespace Dcron.Benchmarks;
 /// <param name="durable">True to give the scheduler a PostgreSQL server.</param>
 internal sealed class PeerProcess(string runtime, string program, string name, bool durable) : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(20);
 
     private PostgresProcess? postgres;
     private Process? process;
 
     public int ProcessId => process is { HasExited: false } ? process.Id : throw new BenchException($"{name} has ended");
 
-    public Spent ByServer => postgres is null ? default : Spent.ByFamily(postgres.ProcessId);
+    public Spent ServerUsage => postgres is null ? default : Spent.ForProcessAndChildren(postgres.ProcessId);
 
-    public static PeerProcess DotNet(string name, bool durable) => new("dotnet", NodeUnderTest.Executable("Dcron.Peers.dll"), name, durable);
+    public static PeerProcess CreateDotNet(string name, bool durable) => new("dotnet", NodeUnderTest.FindExecutable("Dcron.Peers.dll"), name, durable);
 
     /// <summary>Installs Graphile Worker from npm.</summary>
-    public static async Task<PeerProcess> GraphileAsync()
+    public static async Task<PeerProcess> CreateGraphileAsync()
     {
-        var folder = Path.Combine(Path.GetDirectoryName(NodeUnderTest.Executable("Dcron.Peers.dll"))!, "graphile");
+        var folder = Path.Combine(Path.GetDirectoryName(NodeUnderTest.FindExecutable("Dcron.Peers.dll"))!, "graphile");
         using var npm = Process.Start("env", ["npm", "install", "--silent", "--prefix", folder]);
         await npm.WaitForExitAsync();
         return npm.ExitCode == 0
@@ -43,7 +43,7 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
     }
 
     public async Task<string> AskAsync(string line) =>
-        await TryAskAsync(line, Patience) ?? throw new BenchException($"{name} did not answer the command '{line}' within {Patience.TotalMinutes} minutes");
+        await TryAskAsync(line, ReplyTimeout) ?? throw new BenchException($"{name} did not answer the command '{line}' within {ReplyTimeout.TotalMinutes} minutes");
 
     /// <summary>Returns null on timeout. The process must not be sent another command after that.</summary>
     public async Task<string?> TryAskAsync(string line, TimeSpan timeout)

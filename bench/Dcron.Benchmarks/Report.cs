@@ -15,7 +15,7 @@ internal abstract class Scenario
     {
         var report = new Report(Title);
         await using var node = new NodeUnderTest(nodeSettings);
-        var disturbance = new Disturbance(node);
+        var disturbance = new BackgroundLoadMeter(node);
         try
         {
             await RunAsync(node, report);
@@ -53,7 +53,7 @@ internal sealed class Report(string title)
     public IReadOnlyList<string> NodeLog { get; set; } = [];
 
     /// <summary>Takes each figure's median over the runs that have it (the lower middle value for an even count), and the worst background load.</summary>
-    public static Report MedianOf(IReadOnlyList<Report> runs)
+    public static Report FromMedians(IReadOnlyList<Report> runs)
     {
         var median = new Report($"{runs[0].Title}: medians of {runs.Count} runs")
         {
@@ -66,17 +66,17 @@ internal sealed class Report(string title)
         return median;
     }
 
-    public void Note(string line)
+    public void AddNote(string line)
     {
         Notes.Add(line);
-        Printing.Print(line);
+        ConsoleReporter.Print(line);
     }
 
     /// <summary>Adds a figure and prints it immediately, because a scenario may take many minutes.</summary>
     public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null)
     {
         Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));
-        Printing.Print(Figures[^1]);
+        ConsoleReporter.Print(Figures[^1]);
     }
 }
 
@@ -99,16 +99,16 @@ internal sealed record Figure(string Name, double Value, string Unit, double? Be
 
     public string Target => this switch
     {
-        { Below: { } below } => $"< {Text(below)}",
-        { Exactly: { } exactly } => $"= {Text(exactly)}",
-        { AtLeast: { } least } => $">= {Text(least)}",
+        { Below: { } below } => $"< {Format(below)}",
+        { Exactly: { } exactly } => $"= {Format(exactly)}",
+        { AtLeast: { } least } => $">= {Format(least)}",
         _ => "",
     };
 
     [JsonIgnore]
-    public string ValueText => Text(Value);
+    public string ValueText => Format(Value);
 
-    private static string Text(double value)
+    private static string Format(double value)
     {
         var format = Math.Abs(value) switch
         {

@@ -7,9 +7,9 @@ namespace Dcron.Benchmarks;
 /// <summary>Writes one JSON result file per run, under the working directory.</summary>
 internal static class ResultFile
 {
-    private static readonly string Folder = Path.Combine("artifacts", "bench");
+    private static readonly string OutputDirectory = Path.Combine("artifacts", "bench");
 
-    private static readonly JsonSerializerOptions Format = new(JsonSerializerDefaults.Web)
+    private static readonly JsonSerializerOptions JsonOptions = new(JsonSerializerDefaults.Web)
     {
         WriteIndented = true,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -20,10 +20,10 @@ internal static class ResultFile
 
     public static string Write(Machine machine, IReadOnlyList<string> nodeSettings, IReadOnlyList<Report> reports)
     {
-        Directory.CreateDirectory(Folder);
+        Directory.CreateDirectory(OutputDirectory);
         var at = TimeProvider.System.GetUtcNow();
-        var path = Path.Combine(Folder, $"{at:yyyyMMdd'T'HHmmss'Z'}.json");
-        File.WriteAllText(path, JsonSerializer.Serialize(new { At = at, Machine = machine, NodeSettings = nodeSettings, Scenarios = reports }, Format) + "\n");
+        var path = Path.Combine(OutputDirectory, $"{at:yyyyMMdd'T'HHmmss'Z'}.json");
+        File.WriteAllText(path, JsonSerializer.Serialize(new { At = at, Machine = machine, NodeSettings = nodeSettings, Scenarios = reports }, JsonOptions) + "\n");
         return path;
     }
 }

@@ -6,9 +6,9 @@ internal sealed record Timing(TimeSpan Settle, int Seconds)
 {
     public Task SettleAsync() => Task.Delay(Settle, TimeProvider.System);
 
-    public Task PassAsync() => Task.Delay(TimeSpan.FromSeconds(Seconds), TimeProvider.System);
+    public Task WaitForMeasurementAsync() => Task.Delay(TimeSpan.FromSeconds(Seconds), TimeProvider.System);
 
-    public Window NextWindow() => new((TimeProvider.System.GetUtcNow() + Settle + Window.Early).ToUnixTimeSeconds() + 1, Seconds);
+    public Window NextWindow() => new((TimeProvider.System.GetUtcNow() + Settle + Window.ReadLeadTime).ToUnixTimeSeconds() + 1, Seconds);
 }
 
 /// <summary>The range of due times to measure.</summary>
@@ -16,18 +16,18 @@ internal sealed record Timing(TimeSpan Settle, int Seconds)
 internal sealed record Window(long From, int Seconds)
 {
     /// <summary>Meters are read this long before a whole second, so that reading them delays no job.</summary>
-    public static readonly TimeSpan Early = TimeSpan.FromMilliseconds(200);
+    public static readonly TimeSpan ReadLeadTime = TimeSpan.FromMilliseconds(200);
 
     /// <summary>The exclusive end, in Unix seconds.</summary>
     public long To => From + Seconds;
 
-    public Task BeginsAsync() => BeforeAsync(From);
+    public Task WaitForStartAsync() => WaitUntilJustBeforeAsync(From);
 
-    public Task EndsAsync() => BeforeAsync(To);
+    public Task WaitForEndAsync() => WaitUntilJustBeforeAsync(To);
 
-    private static Task BeforeAsync(long second)
+    private static Task WaitUntilJustBeforeAsync(long second)
     {
-        var wait = DateTimeOffset.FromUnixTimeSeconds(second) - Early - TimeProvider.System.GetUtcNow();
+        var wait = DateTimeOffset.FromUnixTimeSeconds(second) - ReadLeadTime - TimeProvider.System.GetUtcNow();
         return wait > TimeSpan.Zero ? Task.Delay(wait, TimeProvider.System) : Task.CompletedTask;
     }
 }

@@ -3,30 +3,30 @@ namespace Dcron.Benchmarks;
 /// <summary>Measures the cost of TLS. The scheduler and the executor are separate nodes, so every order, report and record crosses the network.</summary>
 internal sealed class Tls(int jobs, Timing timing) : Scenario
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(120);
 
     public override string Title => $"tls: {jobs:#,0} jobs due every second on another node, without and with certificates, {timing.Seconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await using var open = node.Another();
+        await using var open = node.CreateSibling();
         var plain = await MeasureAsync(open, withTls: false, report);
         report.Add("CPU, TLS to plain", await MeasureAsync(node, withTls: true, report) / plain);
     }
 
     private async Task<double> MeasureAsync(NodeUnderTest scheduler, bool withTls, Report report)
     {
-        await using var executor = scheduler.Another();
+        await using var executor = scheduler.CreateSibling();
         await StartAsync(scheduler, executor, withTls);
         await Jobs.PutAsync(scheduler, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         var (window, fires, how) = (timing.NextWindow(), jobs * (long)timing.Seconds, withTls ? "TLS" : "plain");
 
-        await window.BeginsAsync();
-        CpuMeter[] meters = [new(scheduler.RunningId), new(executor.RunningId)];
-        await window.EndsAsync();
+        await window.WaitForStartAsync();
+        CpuMeter[] meters = [new(scheduler.RunningProcessId), new(executor.RunningProcessId)];
+        await window.WaitForEndAsync();
         var cost = meters.Sum(meter => meter.Seconds) / (fires / 1000.0);
 
-        var (runs, _) = await History.AwaitAsync(scheduler, window, jobs, Patience);
+        var (runs, _) = await History.WaitForRunsAsync(scheduler, window, jobs, WaitTimeout);
         await Task.WhenAll(executor.KillAsync(), scheduler.KillAsync());
         report.Add($"{how}: due times that ran", runs.Count, exactly: fires);
         report.Add($"{how}: lateness p99", runs.P99, "ms");
@@ -42,8 +42,8 @@ internal sealed class Tls(int jobs, Timing timing) : Scenario
         if (withTls) await scheduler.InitAsync(first);
         await scheduler.StartAsync(first);
         if (withTls) await executor.JoinAsync(scheduler, second);
-        executor.Begin(second);
-        await executor.UntilAsync("the executor is known", Patience, async () =>
+        executor.StartWithoutWaiting(second);
+        await executor.UntilAsync("the executor is known", WaitTimeout, async () =>
             (await scheduler.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
     }
 }

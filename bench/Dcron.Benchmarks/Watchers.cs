@@ -3,48 +3,48 @@ namespace Dcron.Benchmarks;
 /// <summary>Measures what many event stream subscribers on an API node cost the active scheduler. Every subscriber receives the events of all jobs.</summary>
 internal sealed class Watchers(int watchers, Timing timing) : Scenario
 {
-    private const int EachSecond = 20;
+    private const int JobsPerSecond = 20;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan WaitTimeout = TimeSpan.FromSeconds(60);
 
-    public override string Title => $"watchers: {watchers:#,0} of the events of {EachSecond} jobs each second, {timing.Seconds} s without and with them";
+    public override string Title => $"watchers: {watchers:#,0} of the events of {JobsPerSecond} jobs each second, {timing.Seconds} s without and with them";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await using var face = node.Another();
-        await face.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
-        await Jobs.PutAsync(node, EachSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
+        await using var apiNode = node.CreateSibling();
+        await apiNode.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
+        await Jobs.PutAsync(node, JobsPerSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         await timing.SettleAsync();
-        await MeasureAsync(node, face, report, "without watchers");
+        await MeasureAsync(node, apiNode, report, "without watchers");
 
-        using var http = new HttpClient(new SocketsHttpHandler()) { BaseAddress = face.Endpoint };
+        using var http = new HttpClient(new SocketsHttpHandler()) { BaseAddress = apiNode.Endpoint };
         using var leave = new CancellationTokenSource();
         var received = new int[watchers];
         var watching = Enumerable.Range(0, watchers).Select(i => WatchAsync(http, count => received[i] += count, leave.Token)).ToList();
-        await face.UntilAsync("every watcher has seen something", Patience, () => Task.FromResult(Array.TrueForAll(received, count => count > 0)));
+        await apiNode.UntilAsync("every watcher has seen something", WaitTimeout, () => Task.FromResult(Array.TrueForAll(received, count => count > 0)));
         var before = received.Sum(count => (long)count);
-        await MeasureAsync(node, face, report, "with them");
+        await MeasureAsync(node, apiNode, report, "with them");
         report.Add("bytes to a watcher each second", (received.Sum(count => (long)count) - before) / (double)watchers / timing.Seconds, "B");
         await leave.CancelAsync();
         await Task.WhenAll(watching);
     }
 
-    private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest face, Report report, string when)
+    private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest apiNode, Report report, string when)
     {
-        var (scheduler, api) = (new CpuMeter(node.RunningId), new CpuMeter(face.RunningId));
-        await timing.PassAsync();
+        var (scheduler, api) = (new CpuMeter(node.RunningProcessId), new CpuMeter(apiNode.RunningProcessId));
+        await timing.WaitForMeasurementAsync();
         report.Add($"{when}: CPU of the node that schedules, of one core", scheduler.Cores * 100, "%");
         report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");
     }
 
-    private static async Task WatchAsync(HttpClient http, Action<int> take, CancellationToken leave)
+    private static async Task WatchAsync(HttpClient http, Action<int> onBytesRead, CancellationToken cancellation)
     {
         var buffer = new byte[4096];
         try
         {
-            await using var events = await http.GetStreamAsync("api/events", leave);
-            while (await events.ReadAsync(buffer, leave) is > 0 and var count) take(count);
+            await using var events = await http.GetStreamAsync("api/events", cancellation);
+            while (await events.ReadAsync(buffer, cancellation) is > 0 and var count) onBytesRead(count);
         }
         catch (OperationCanceledException)
         {

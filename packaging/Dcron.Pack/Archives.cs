@@ -10,16 +10,16 @@ internal static class Archives
     public static void Write(Plan plan, string platform, Entry[] help)
     {
         var top = $"dcron-{Plan.Version}-{platform}";
-        Entry[] more = platform.Split('-')[0] switch { "linux" => [.. help, Entry.Source("dcrond.service", "dcrond.service")], "osx" => help, _ => [] };
-        WriteBoth(plan, top, [.. Entry.AllOf(top, plan.LayoutOf(platform)), .. more.Select(entry => entry.In(top))]);
-        if (!plan.WithConnectors.Contains(platform)) return;
-        WriteBoth(plan, $"dcron-connectors-{Plan.Version}-{platform}", [.. Entry.AllOf($"{top}/connectors", plan.PublishedOf("Dcron.Connectors", platform))]);
+        Entry[] more = platform.Split('-')[0] switch { "linux" => [.. help, Entry.FromSourceFile("dcrond.service", "dcrond.service")], "osx" => help, _ => [] };
+        WriteTarAndZip(plan, top, [.. Entry.FromDirectory(top, plan.GetLayoutDirectory(platform)), .. more.Select(entry => entry.InDirectory(top))]);
+        if (!plan.ConnectorPlatforms.Contains(platform)) return;
+        WriteTarAndZip(plan, $"dcron-connectors-{Plan.Version}-{platform}", [.. Entry.FromDirectory($"{top}/connectors", plan.GetPublishDirectory("Dcron.Connectors", platform))]);
     }
 
-    private static void WriteBoth(Plan plan, string name, Entry[] entries)
+    private static void WriteTarAndZip(Plan plan, string name, Entry[] entries)
     {
-        Tar.Write(plan.PathOf(name + ".tar.gz"), entries, plan.Compression);
-        using var zip = ZipFile.Open(plan.PathOf(name + ".zip"), ZipArchiveMode.Create);
+        Tar.Write(plan.GetPackagePath(name + ".tar.gz"), entries, plan.Compression);
+        using var zip = ZipFile.Open(plan.GetPackagePath(name + ".zip"), ZipArchiveMode.Create);
         foreach (var entry in entries)
         {
             var zipped = zip.CreateEntry(entry.Name, plan.Compression);

@@ -7,76 +7,76 @@ namespace Dcron.Pack;
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
     // A staging directory. Nothing runs from here: see postinst.
-    private const string Unpacked = "usr/lib/dcron/unpacked";
+    private const string UnpackedDirectory = "usr/lib/dcron/unpacked";
 
     // A drop-in cannot remove a dependency, so the unit's network dependency is in this file, which dcron-cron diverts.
-    private const string DropIn = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
+    private const string DropInPath = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
 
     public void Write(Entry[] help)
     {
         Entry[] settings =
         [
-            Entry.Source("etc/dcron/node.conf", "debian/node.conf"),
-            Entry.Script("etc/init.d/dcrond", "debian/dcrond.init"),
-            Entry.Source("etc/logrotate.d/dcrond", "debian/dcrond.logrotate"),
+            Entry.FromSourceFile("etc/dcron/node.conf", "debian/node.conf"),
+            Entry.FromScript("etc/init.d/dcrond", "debian/dcrond.init"),
+            Entry.FromSourceFile("etc/logrotate.d/dcrond", "debian/dcrond.logrotate"),
         ];
         Entry[] control =
         [
-            Entry.Text("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
-            Entry.Text("triggers", $"interest-noawait /{Unpacked}/connectors\n"),
-            .. Scripts("", "postinst", "prerm", "postrm"),
+            Entry.FromText("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
+            Entry.FromText("triggers", $"interest-noawait /{UnpackedDirectory}/connectors\n"),
+            .. MaintainerScripts("", "postinst", "prerm", "postrm"),
         ];
         Write("dcron", control,
         [
             .. settings,
-            .. Entry.AllOf(Unpacked, plan.LayoutOf(platform)),
-            .. help.Select(entry => entry.In("usr")),
-            .. Entry.AllOf("usr/share/doc/dcron", "docs").Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
-            Entry.Text("usr/lib/systemd/system/dcrond.service", string.Concat(Unit().Where(line => !WaitsForNetwork(line)))),
-            Entry.Text(DropIn, "[Unit]\n" + string.Concat(Unit().Where(WaitsForNetwork))),
-            Entry.Link("usr/bin/dcron", "../lib/dcron/current/dcron"),
-            Entry.Link("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
+            .. Entry.FromDirectory(UnpackedDirectory, plan.GetLayoutDirectory(platform)),
+            .. help.Select(entry => entry.InDirectory("usr")),
+            .. Entry.FromDirectory("usr/share/doc/dcron", "docs").Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
+            Entry.FromText("usr/lib/systemd/system/dcrond.service", string.Concat(ReadUnitLines().Where(line => !WaitsForNetwork(line)))),
+            Entry.FromText(DropInPath, "[Unit]\n" + string.Concat(ReadUnitLines().Where(WaitsForNetwork))),
+            Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/current/dcron"),
+            Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
         ]);
-        Write("dcron-connectors", [], [.. Entry.AllOf($"{Unpacked}/connectors", plan.PublishedOf("Dcron.Connectors", platform))]);
-        Write("dcron-cron", [Entry.Text("conffiles", "/etc/pam.d/dcron-cron\n"), .. Scripts("dcron-cron.", "preinst", "postinst", "postrm")],
+        Write("dcron-connectors", [], [.. Entry.FromDirectory($"{UnpackedDirectory}/connectors", plan.GetPublishDirectory("Dcron.Connectors", platform))]);
+        Write("dcron-cron", [Entry.FromText("conffiles", "/etc/pam.d/dcron-cron\n"), .. MaintainerScripts("dcron-cron.", "preinst", "postinst", "postrm")],
         [
-            Entry.Source("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
-            Entry.Source(DropIn, "debian/dcron-cron.conf"),
+            Entry.FromSourceFile("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
+            Entry.FromSourceFile(DropInPath, "debian/dcron-cron.conf"),
             // A removed cron leaves a dpkg-statoverride, which would make a regular file setgid.
-            Entry.Link("usr/bin/crontab", "dcrond"),
-            Entry.Source("usr/share/man/man1/crontab.1", "debian/crontab.1").Gzipped(CompressionLevel.SmallestSize),
+            Entry.CreateSymlink("usr/bin/crontab", "dcrond"),
+            Entry.FromSourceFile("usr/share/man/man1/crontab.1", "debian/crontab.1").Gzipped(CompressionLevel.SmallestSize),
         ]);
     }
 
-    private static IEnumerable<Entry> Scripts(string prefix, params string[] names) =>
+    private static IEnumerable<Entry> MaintainerScripts(string prefix, params string[] names) =>
         from name in names
         let functions = File.ReadAllText("packaging/debian/functions").TrimEnd()
         let script = File.ReadAllText($"packaging/debian/{prefix}{name}").Replace("#FUNCTIONS#", functions, StringComparison.Ordinal)
-        select Entry.Text(name, script) with { Mode = Entry.Executable };
+        select Entry.FromText(name, script) with { Mode = Entry.Executable };
 
     private static bool WaitsForNetwork(string line) => line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
 
     // Omits the header comment, which describes manual installation.
-    private static IEnumerable<string> Unit() => File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
+    private static IEnumerable<string> ReadUnitLines() => File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
         .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n");
 
-    private static Entry LintianOverrides(string package) => Entry.Source($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
+    private static Entry LintianOverrides(string package) => Entry.FromSourceFile($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
 
     private void Write(string package, Entry[] control, Entry[] data)
     {
-        data = [Entry.Source($"usr/share/doc/{package}/copyright", "debian/copyright"), LintianOverrides(package), .. data];
+        data = [Entry.FromSourceFile($"usr/share/doc/{package}/copyright", "debian/copyright"), LintianOverrides(package), .. data];
         var fields = new StringBuilder(File.ReadAllText($"packaging/debian/{package}.control"))
             .Replace("@VERSION@", Plan.Version).Replace("@ARCHITECTURE@", architecture).Replace("@SIZE@", $"{data.Sum(entry => (entry.Length / 1024) + 1)}");
         var sums = data.Where(entry => entry.Target is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal)).Select(e => $"{e.Md5()}  {e.Name}\n");
-        control = [Entry.Text("control", fields.ToString()), Entry.Text("md5sums", string.Concat(sums)), .. control];
+        control = [Entry.FromText("control", fields.ToString()), Entry.FromText("md5sums", string.Concat(sums)), .. control];
 
-        var parts = Path.Combine(plan.Work, $"deb-{architecture}");
-        Folders.Empty(parts);
-        var path = plan.PathOf($"{package}_{Plan.Version}_{architecture}.deb");
-        WriteAr(path, Entry.Text("debian-binary", "2.0\n"), Part("control", control), Part("data", data));
-        Folders.Delete(parts);
+        var parts = Path.Combine(plan.WorkDirectory, $"deb-{architecture}");
+        Directories.Recreate(parts);
+        var path = plan.GetPackagePath($"{package}_{Plan.Version}_{architecture}.deb");
+        WriteAr(path, Entry.FromText("debian-binary", "2.0\n"), WriteTarMember("control", control), WriteTarMember("data", data));
+        Directories.Delete(parts);
 
-        Entry Part(string name, Entry[] entries) => Tar.Write(Path.Combine(parts, name + ".tar.gz"), entries.Select(entry => entry.In(".")), plan.Compression);
+        Entry WriteTarMember(string name, Entry[] entries) => Tar.Write(Path.Combine(parts, name + ".tar.gz"), entries.Select(entry => entry.InDirectory(".")), plan.Compression);
     }
 
     private static void WriteAr(string path, params Entry[] members)

@@ -19,23 +19,23 @@ internal sealed record Entry(string Name, Func<Stream> Open)
 
     public long Length => Read(content => content.Length);
 
-    public static Entry Of(string name, string file) => new(name, () => File.OpenRead(file));
+    public static Entry FromFile(string name, string file) => new(name, () => File.OpenRead(file));
 
-    public static Entry Text(string name, string text) => new(name, () => new MemoryStream(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))));
+    public static Entry FromText(string name, string text) => new(name, () => new MemoryStream(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))));
 
     /// <summary>Reads a text file from the packaging directory, with Unix line endings regardless of git's conversion.</summary>
-    public static Entry Source(string name, string file) => Text(name, File.ReadAllText(Path.Combine("packaging", file)));
+    public static Entry FromSourceFile(string name, string file) => FromText(name, File.ReadAllText(Path.Combine("packaging", file)));
 
-    public static Entry Script(string name, string file) => Source(name, file) with { Mode = Executable };
+    public static Entry FromScript(string name, string file) => FromSourceFile(name, file) with { Mode = Executable };
 
-    public static Entry Link(string name, string target) => new(name, () => Stream.Null) { Target = target, Mode = Executable };
+    public static Entry CreateSymlink(string name, string target) => new(name, () => Stream.Null) { Target = target, Mode = Executable };
 
-    public static IEnumerable<Entry> AllOf(string name, string folder) =>
+    public static IEnumerable<Entry> FromDirectory(string name, string folder) =>
         from file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
         let path = Path.GetRelativePath(folder, file).Replace('\\', '/')
-        select Of($"{name}/{path}", file) with { Mode = path is "dcrond" or "dcron" or "createdump" ? Executable : Readable };
+        select FromFile($"{name}/{path}", file) with { Mode = path is "dcrond" or "dcron" or "createdump" ? Executable : Readable };
 
-    public Entry In(string folder) => this with { Name = $"{folder}/{Name}" };
+    public Entry InDirectory(string folder) => this with { Name = $"{folder}/{Name}" };
 
     public Entry Gzipped(CompressionLevel level)
     {

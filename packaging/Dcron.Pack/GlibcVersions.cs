@@ -7,19 +7,19 @@ namespace Dcron.Pack;
 internal static partial class GlibcVersions
 {
     /// <summary>The minimum version that the deb and the manual state.</summary>
-    private static readonly Version Stated = new(2, 34);
+    private static readonly Version DocumentedMinimum = new(2, 34);
 
     /// <exception cref="IOException">A program or library in the directory needs a later glibc version.</exception>
     public static void Check(string directory)
     {
         foreach (var file in Directory.GetFiles(directory).Where(file => Path.GetExtension(file) is "" or ".so"))
         {
-            var needed = Symbol().Matches(File.ReadAllText(file, Encoding.Latin1)).Max(match => Version.Parse(match.Groups["version"].Value));
-            if (needed > Stated)
-                throw new IOException($"{file} needs glibc {needed}, but the deb and the manual state {Stated}. Update both.");
+            var needed = GlibcVersionPattern().Matches(File.ReadAllText(file, Encoding.Latin1)).Max(match => Version.Parse(match.Groups["version"].Value));
+            if (needed > DocumentedMinimum)
+                throw new IOException($"{file} needs glibc {needed}, but the deb and the manual state {DocumentedMinimum}. Update both.");
         }
     }
 
     [GeneratedRegex(@"\0GLIBC_(?<version>[0-9]+\.[0-9]+)", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Symbol();
+    private static partial Regex GlibcVersionPattern();
 }

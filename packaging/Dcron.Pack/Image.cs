@@ -5,32 +5,32 @@ namespace Dcron.Pack;
 /// <summary>Writes an OCI image layout as one tar with two layers: the base from packaging/image/base.sh, and Dcron.</summary>
 internal static class Image
 {
-    private const string Media = "application/vnd.oci.image.";
+    private const string MediaTypePrefix = "application/vnd.oci.image.";
 
     /// <summary>Null if this machine cannot build an image.</summary>
-    public static string? Platform => File.Exists("/usr/bin/apt-get") ? Plan.ThisLinux : null;
+    public static string? Platform => File.Exists("/usr/bin/apt-get") ? Plan.HostLinuxPlatform : null;
 
     public static async Task WriteAsync(Plan plan, string architecture)
     {
-        var work = Path.Combine(plan.Work, "image");
-        Folders.Empty(work);
+        var work = Path.Combine(plan.WorkDirectory, "image");
+        Directories.Recreate(work);
         await Programs.RunAsync("bash", "packaging/image/base.sh", work);
         Entry[] layers =
         [
-            Entry.Of("base.tar", Path.Combine(work, "base.tar")),
+            Entry.FromFile("base.tar", Path.Combine(work, "base.tar")),
             Tar.Write(Path.Combine(work, "dcron.tar"),
             [
-                .. Entry.AllOf("usr/lib/dcron", plan.LayoutOf(Plan.ThisLinux)),
-                Entry.Link("usr/bin/dcron", "../lib/dcron/dcron"),
-                Entry.Link("usr/bin/dcrond", "../lib/dcron/dcrond"),
-                Entry.Script("usr/bin/dcron-health", "image/dcron-health"),
+                .. Entry.FromDirectory("usr/lib/dcron", plan.GetLayoutDirectory(Plan.HostLinuxPlatform)),
+                Entry.CreateSymlink("usr/bin/dcron", "../lib/dcron/dcron"),
+                Entry.CreateSymlink("usr/bin/dcrond", "../lib/dcron/dcrond"),
+                Entry.FromScript("usr/bin/dcron-health", "image/dcron-health"),
             ]),
         ];
-        Tar.Write(plan.PathOf($"dcron-{Plan.Version}-{Plan.ThisLinux}.oci.tar"), LayoutOf(plan, architecture, layers));
-        Folders.Delete(work);
+        Tar.Write(plan.GetPackagePath($"dcron-{Plan.Version}-{Plan.HostLinuxPlatform}.oci.tar"), CreateLayout(plan, architecture, layers));
+        Directories.Delete(work);
     }
 
-    private static Entry[] LayoutOf(Plan plan, string architecture, Entry[] layers)
+    private static Entry[] CreateLayout(Plan plan, string architecture, Entry[] layers)
     {
         var settings = File.ReadAllText("packaging/image/config.json").Replace("@VERSION@", Plan.Version, StringComparison.Ordinal);
         var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.Sha256()}") };
@@ -39,7 +39,7 @@ internal static class Image
         var manifest = Blob(Json("", new
         {
             schemaVersion = 2,
-            mediaType = Media + "manifest.v1+json",
+            mediaType = MediaTypePrefix + "manifest.v1+json",
             config = Descriptor(config, "config.v1+json"),
             layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
         }));
@@ -49,17 +49,17 @@ internal static class Image
         return
         [
             Json("oci-layout", new { imageLayoutVersion = "1.0.0" }),
-            Json("index.json", new { schemaVersion = 2, mediaType = Media + "index.v1+json", manifests = new[] { named } }),
+            Json("index.json", new { schemaVersion = 2, mediaType = MediaTypePrefix + "index.v1+json", manifests = new[] { named } }),
             // 'docker load' reads this file when Docker does not store its images in containerd.
             Json("manifest.json", new[] { new { Config = config.Name, RepoTags = new[] { name }, Layers = packed.Select(layer => layer.Name) } }),
             manifest, config, .. packed,
         ];
     }
 
-    private static Entry Json(string name, object value) => Entry.Text(name, JsonSerializer.Serialize(value));
+    private static Entry Json(string name, object value) => Entry.FromText(name, JsonSerializer.Serialize(value));
 
     private static Entry Blob(Entry content) => content with { Name = $"blobs/sha256/{content.Sha256()}" };
 
     private static Dictionary<string, object> Descriptor(Entry blob, string type) =>
-        new() { ["mediaType"] = Media + type, ["digest"] = $"sha256:{Path.GetFileName(blob.Name)}", ["size"] = blob.Length };
+        new() { ["mediaType"] = MediaTypePrefix + type, ["digest"] = $"sha256:{Path.GetFileName(blob.Name)}", ["size"] = blob.Length };
 }

@@ -9,23 +9,23 @@ internal static class Notices
 {
     public const string FileName = "THIRD-PARTY-NOTICES.txt";
 
-    private static readonly string[] Terms = ["LICENSE", "NOTICE"];
+    private static readonly string[] LicenseFileKeywords = ["LICENSE", "NOTICE"];
 
-    public static string Of(Plan plan, string published)
+    public static string Generate(Plan plan, string published)
     {
-        var caches = Read(Path.Combine(plan.Work, "obj", "Dcron.Node", "project.assets.json"), "packageFolders").Select(cache => cache.Key).ToList();
+        var caches = ReadJsonMember(Path.Combine(plan.WorkDirectory, "obj", "Dcron.Node", "project.assets.json"), "packageFolders").Select(cache => cache.Key).ToList();
         var packages =
             from file in Directory.GetFiles(published, "*.deps.json")
-            from library in Read(file, "libraries")
+            from library in ReadJsonMember(file, "libraries")
             where (string?)library.Value!["type"] is "package" or "runtimepack"
             select library.Key.Replace("runtimepack.", "", StringComparison.Ordinal);
         var (list, texts) = (new StringBuilder("Dcron comes with these libraries.\n\n"), new List<(string Package, string Text)>());
         foreach (var package in packages.Distinct().Order(StringComparer.Ordinal))
         {
             var files = caches.Select(cache => new DirectoryInfo(Path.Combine(cache, package.ToLowerInvariant()))).First(folder => folder.Exists).GetFiles();
-            var said = XDocument.Load(files.Single(file => file.Extension == ".nuspec").FullName).Descendants().ToLookup(e => e.Name.LocalName, e => e.Value);
-            list.Append($"{package}\n  {said["copyright"].Concat(said["authors"]).First()}\n  {said["license"].Concat(said["licenseUrl"]).FirstOrDefault()}\n");
-            texts.AddRange(files.Where(HasTerms).Select(file => (package, File.ReadAllText(file.FullName))));
+            var metadata = XDocument.Load(files.Single(file => file.Extension == ".nuspec").FullName).Descendants().ToLookup(e => e.Name.LocalName, e => e.Value);
+            list.Append($"{package}\n  {metadata["copyright"].Concat(metadata["authors"]).First()}\n  {metadata["license"].Concat(metadata["licenseUrl"]).FirstOrDefault()}\n");
+            texts.AddRange(files.Where(IsLicenseFile).Select(file => (package, File.ReadAllText(file.FullName))));
         }
 
         texts.Add(("Inter (the web UI's font)", File.ReadAllText(Path.Combine("packaging", "Inter-LICENSE.txt"))));
@@ -33,7 +33,7 @@ internal static class Notices
         return list.ToString();
     }
 
-    private static bool HasTerms(FileInfo file) => Terms.Any(word => file.Name.Contains(word, StringComparison.OrdinalIgnoreCase));
+    private static bool IsLicenseFile(FileInfo file) => LicenseFileKeywords.Any(word => file.Name.Contains(word, StringComparison.OrdinalIgnoreCase));
 
-    private static JsonObject Read(string file, string member) => JsonNode.Parse(File.ReadAllText(file))![member]!.AsObject();
+    private static JsonObject ReadJsonMember(string file, string member) => JsonNode.Parse(File.ReadAllText(file))![member]!.AsObject();
 }

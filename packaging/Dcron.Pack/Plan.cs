@@ -11,37 +11,37 @@ internal sealed record Plan(string[] Platforms, string Output, bool IsForTests =
 
     public static string Version => typeof(Plan).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
-    public static string ThisLinux => RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
+    public static string HostLinuxPlatform => RuntimeInformation.OSArchitecture == Architecture.Arm64 ? "linux-arm64" : "linux-x64";
 
-    public string[] WithConnectors => IsForTests ? [ThisLinux] : Platforms;
+    public string[] ConnectorPlatforms => IsForTests ? [HostLinuxPlatform] : Platforms;
 
     public CompressionLevel Compression => IsForTests ? CompressionLevel.NoCompression : CompressionLevel.Optimal;
 
     /// <summary>The solution build configuration to reuse. Empty if packaging compiles the projects itself.</summary>
-    public string Built => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
+    public string PrebuiltConfiguration => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
 
-    public string Work => Path.Combine(Output, "packing");
+    public string WorkDirectory => Path.Combine(Output, "packing");
 
-    public string Packages => Path.Combine(Output, "packages");
+    public string PackagesDirectory => Path.Combine(Output, "packages");
 
-    /// <summary>Replaces <see cref="Packages"/> once all packages are complete.</summary>
-    public string Unfinished => Path.Combine(Work, "packages");
+    /// <summary>Replaces <see cref="PackagesDirectory"/> once all packages are complete.</summary>
+    public string StagingDirectory => Path.Combine(WorkDirectory, "packages");
 
     /// <returns>Null if the arguments are invalid.</returns>
-    public static Plan? Of(string[] arguments) => arguments switch
+    public static Plan? Parse(string[] arguments) => arguments switch
     {
         [] => new(AllPlatforms, Path.GetFullPath("artifacts")),
-        ["--for-tests", var output] => new([ThisLinux, "win-x64"], Path.GetFullPath(output), IsForTests: true),
+        ["--for-tests", var output] => new([HostLinuxPlatform, "win-x64"], Path.GetFullPath(output), IsForTests: true),
         _ => arguments.Except(AllPlatforms).Any() ? null : new([.. AllPlatforms.Intersect(arguments)], Path.GetFullPath("artifacts")),
     };
 
-    public static string? DebianArchitectureOf(string platform) => platform switch { "linux-x64" => "amd64", "linux-arm64" => "arm64", _ => null };
+    public static string? GetDebianArchitecture(string platform) => platform switch { "linux-x64" => "amd64", "linux-arm64" => "arm64", _ => null };
 
-    public string PathOf(string package) => Path.Combine(Unfinished, package);
+    public string GetPackagePath(string package) => Path.Combine(StagingDirectory, package);
 
-    public string LayoutOf(string platform) => Path.Combine(Output, "layouts", platform);
+    public string GetLayoutDirectory(string platform) => Path.Combine(Output, "layouts", platform);
 
-    public string PublishedOf(string project, string platform) => Path.Combine(Work, "publish", project, $"release_{platform}");
+    public string GetPublishDirectory(string project, string platform) => Path.Combine(WorkDirectory, "publish", project, $"release_{platform}");
 
-    public string CompiledOf(string project) => IsForTests ? $"src/{project}/bin/{Built}/net10.0" : Path.Combine(Work, "compiled", "bin", project, "release");
+    public string GetBuildDirectory(string project) => IsForTests ? $"src/{project}/bin/{PrebuiltConfiguration}/net10.0" : Path.Combine(WorkDirectory, "compiled", "bin", project, "release");
 }

@@ -14,8 +14,8 @@ internal static class Tar
         var folders = new HashSet<string>();
         foreach (var entry in entries)
         {
-            var above = entry.Name.Index().Where(letter => letter.Item == '/').Select(slash => entry.Name[..(slash.Index + 1)]);
-            foreach (var folder in above.Where(folders.Add)) tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
+            var parents = entry.Name.Index().Where(letter => letter.Item == '/').Select(slash => entry.Name[..(slash.Index + 1)]);
+            foreach (var folder in parents.Where(folders.Add)) tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
             using var content = entry.Open();
             var header = Header(entry.Target is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink, entry.Name, entry.Mode);
             if (entry.Target is null) header.DataStream = content;
@@ -23,7 +23,7 @@ internal static class Tar
             tar.WriteEntry(header);
         }
 
-        return Entry.Of(Path.GetFileName(path), path);
+        return Entry.FromFile(Path.GetFileName(path), path);
     }
 
     private static GnuTarEntry Header(TarEntryType type, string name, UnixFileMode mode) =>

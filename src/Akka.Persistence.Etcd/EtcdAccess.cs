@@ -33,7 +33,7 @@ internal sealed class EtcdAccess : IDisposable
     /// <summary>Checks that a quorum read succeeds, and returns the result as an Akka health check.</summary>
     /// <param name="plugin">The plugin's display name.</param>
     public async Task<PersistenceHealthCheckResult> CheckPluginAsync(string plugin, CancellationToken cancel) =>
-        await health.ServesAsync($"Health check of the {plugin}", cancel) is { } failure
+        await health.CheckQuorumReadAsync($"Health check of the {plugin}", cancel) is { } failure
             ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
             : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"{Settings} is reachable.");
 

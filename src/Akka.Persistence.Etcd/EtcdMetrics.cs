@@ -56,7 +56,7 @@ internal static class EtcdMetrics
     }
 
     /// <summary>Records a member's latest database size.</summary>
-    public static void DatabaseSize(EtcdMember member) => Members[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
+    public static void RecordDatabaseSize(EtcdMember member) => Members[member.Endpoint.GetLeftPart(UriPartial.Authority)] = member;
 
     private static IEnumerable<Measurement<long>> Measure(Func<EtcdMember, long> size) =>
         Members.Select(m => new Measurement<long>(size(m.Value), new KeyValuePair<string, object?>("endpoint", m.Key)));

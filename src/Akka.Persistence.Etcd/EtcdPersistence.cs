@@ -15,7 +15,7 @@ public sealed class EtcdPersistence : IExtension
     private readonly Config shared;
     private readonly Lock gate = new();
     private readonly Dictionary<object, EtcdAccess> opened = [];
-    private readonly HashSet<object> housekept = [];
+    private readonly HashSet<object> clustersWithHousekeeping = [];
 
     internal EtcdPersistence(ExtendedActorSystem system)
     {
@@ -23,12 +23,12 @@ public sealed class EtcdPersistence : IExtension
         log = Logging.GetLogger(system, typeof(EtcdPersistence));
         system.Settings.InjectTopLevelFallback(DefaultConfiguration);
         shared = system.Settings.Config.GetConfig(EtcdSettings.Section);
-        (Settings, _) = PluginConnection.Of(system, EtcdSettings.Section, own: null, shared);
+        (Settings, _) = PluginConnection.Resolve(system, EtcdSettings.Section, own: null, shared);
         HousekeepingSettings.From(shared, EtcdSettings.Section);
         system.RegisterOnTermination(Close);
 
         // Start housekeeping before any plugin is used, unless plugins set their own endpoints: the shared ones may then be unconfigured.
-        if (!PluginsHaveTheirOwn("journal") && !PluginsHaveTheirOwn("snapshot-store")) Of(EtcdSettings.Section, section: null);
+        if (!AnyPluginHasOwnEndpoints("journal") && !AnyPluginHasOwnEndpoints("snapshot-store")) GetAccess(EtcdSettings.Section, section: null);
     }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>
@@ -46,7 +46,7 @@ public sealed class EtcdPersistence : IExtension
 
     internal EtcdKeys Keys => Shared.Keys;
 
-    private EtcdAccess Shared => Of(EtcdSettings.Section, section: null);
+    private EtcdAccess Shared => GetAccess(EtcdSettings.Section, section: null);
 
     /// <summary>Returns the extension of an actor system, creating it on first use.</summary>
     /// <exception cref="ConfigurationException">A setting under <c>akka.persistence.etcd</c> is unknown or out of range.</exception>
@@ -59,21 +59,21 @@ public sealed class EtcdPersistence : IExtension
     /// <param name="path">The plugin's path in the configuration.</param>
     /// <param name="section">The plugin's section, whose <c>connection</c> overrides the shared settings.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
-    internal EtcdAccess Of(string path, Config? section)
+    internal EtcdAccess GetAccess(string path, Config? section)
     {
-        var (settings, from) = PluginConnection.Of(system, path, section, shared);
+        var (settings, from) = PluginConnection.Resolve(system, path, section, shared);
         var housekeeping = HousekeepingSettings.From(from, settings.Path);
         lock (gate)
         {
             if (opened.TryGetValue(settings.Identity, out var known)) return known;
 
             // Run housekeeping once per etcd cluster, regardless of the number of key prefixes.
-            var isFirst = housekept.Add((string.Join(' ', settings.Endpoints), housekeeping));
+            var isFirst = clustersWithHousekeeping.Add((string.Join(' ', settings.Endpoints), housekeeping));
             return opened[settings.Identity] = new EtcdAccess(settings, isFirst ? housekeeping : HousekeepingSettings.Off, log);
         }
     }
 
-    private bool PluginsHaveTheirOwn(string kind)
+    private bool AnyPluginHasOwnEndpoints(string kind)
     {
         var plugins = system.Settings.Config.GetConfig($"akka.persistence.{kind}");
         return plugins.AsEnumerable().Any(p => p.Value.IsObject() && plugins.HasPath($"\"{p.Key}\".{PluginConnection.Key}.endpoints"));

@@ -16,10 +16,10 @@ namespace Dcron.Actors;
 /// <summary>Starts the actors for a node's per-node crontab lines, in a separate actor system that needs no cluster, store or certificate.</summary>
 public static class CrontabHosting
 {
-    private const string ScanIsStuck = "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
+    private const string StuckScanMessage = "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
 
     private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ScanEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ScanInterval = TimeSpan.FromSeconds(1);
 
     /// <param name="folder">The directory for the planner's and the executor's files.</param>
     /// <param name="watch">Called once this process owns the directory.</param>
@@ -29,7 +29,7 @@ public static class CrontabHosting
             .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
             .WithActors((system, registry) =>
             {
-                var own = InFolder(settings, folder);
+                var own = WithLocalPaths(settings, folder);
                 var store = OpenStore(folder, own.Fallback!, system.Log);
                 system.RegisterOnTermination(store.Dispose);
                 var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
@@ -37,7 +37,7 @@ public static class CrontabHosting
                 var boot = BootId.Current(clock, new BootClock());
                 crontabs.Planner = system.ActorOf(Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)), "planner");
                 // Its work never moves to another node, so it needs neither a fence nor a short lease.
-                StartExecutor(system, own with { IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) }, self, crontabs, clock);
+                StartExecutor(system, own with { IsOnlyScheduler = true, Lease = TimeSpan.FromDays(1) }, self, crontabs, clock);
                 _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
             });
 
@@ -49,14 +49,14 @@ public static class CrontabHosting
         var released = 0;
         LocalStore.Try(() =>
         {
-            using var ownership = LocalStore.Own(folder);
-            var own = InFolder(settings, folder);
+            using var ownership = LocalStore.AcquireLock(folder);
+            var own = WithLocalPaths(settings, folder);
             released = new[] { own.Fallback!.Find(), own.ShimFolder }.OfType<string>().Sum(Shims.ReleaseAll);
         });
         return released > 0;
     }
 
-    private static DcronSettings InFolder(DcronSettings settings, string folder) =>
+    private static DcronSettings WithLocalPaths(DcronSettings settings, string folder) =>
         settings with { StartsFile = Path.Combine(folder, "local.starts"), Fallback = new FallbackFolder(folder) };
 
     private static LocalStore OpenStore(string folder, FallbackFolder fallback, ILoggingAdapter log)
@@ -78,7 +78,7 @@ public static class CrontabHosting
         {
             DcronHosting.StartExecutor(system, settings, self, new LocalPeers(crontabs.Planner), traces: null, clock, crontabs);
         }
-        catch (StartsUnusableException e) when (settings.StartsFile is not null)
+        catch (StartLedgerException e) when (settings.StartsFile is not null)
         {
             system.Log.Warning("Crontab lines run without a start ledger, so their commands will not survive a restart: {0}", e.InnerException?.Message);
             StartExecutor(system, settings with { StartsFile = null }, self, crontabs, clock);
@@ -88,13 +88,13 @@ public static class CrontabHosting
     internal static async Task ScanAsync(Func<ICrontabWatcher> watch, NodeCrontabs crontabs, ActorSystem system, TimeProvider clock)
     {
         ICrontabWatcher? watcher = null;
-        using var timer = new PeriodicTimer(ScanEvery, clock);
+        using var timer = new PeriodicTimer(ScanInterval, clock);
         system.RegisterOnTermination(timer.Dispose);
         do
         {
             try
             {
-                using var stuck = clock.CreateTimer(_ => crontabs.ScanProblem = ScanIsStuck, null, StuckAfter, Timeout.InfiniteTimeSpan);
+                using var stuck = clock.CreateTimer(_ => crontabs.ScanProblem = StuckScanMessage, null, StuckAfter, Timeout.InfiniteTimeSpan);
                 if ((watcher ??= watch()).Scan() is { } scan) crontabs.Publish(scan);
                 crontabs.ScanProblem = null;
             }

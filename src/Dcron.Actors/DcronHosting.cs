@@ -40,8 +40,8 @@ namespace Dcron.Actors;
 /// </summary>
 public static class DcronHosting
 {
-    private static readonly TimeSpan StrikeOffWithin = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan DetachWithin = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DeregisterTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DetachTimeout = TimeSpan.FromSeconds(1);
 
     /// <summary>Adds the actors that every member runs. Call it first.</summary>
     /// <param name="members">The store of the membership table, or null if this node uses none.</param>
@@ -62,7 +62,7 @@ public static class DcronHosting
                 system.ActorOf(Props.Create(() => new EvictionDetector(seeds, clock)), ClusterPeers.MembershipName);
             registry.Register<NodeDirectoryActor>(system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName));
             system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
-            var probe = settings.DeathCertificate ? new PortProbe(clock) : null;
+            var probe = settings.FastCrashDetection ? new PortProbe(clock) : null;
             system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
         });
 
@@ -71,7 +71,7 @@ public static class DcronHosting
         this AkkaConfigurationBuilder builder, DcronSettings settings, PackedHistory store, FormatGate formats, TimeProvider clock) =>
         builder.WithActors((system, _) =>
         {
-            store.Rule = PackingRule.In(system, settings.HistoryPackAbove, formats, clock);
+            store.Rule = PackingRule.ForCluster(system, settings.HistoryPackAbove, formats, clock);
             system.ActorOf(Props.Create(() => new HistoryActor(store, clock, settings.HistoryMaxAge)), ClusterPeers.HistoryName);
         });
 
@@ -79,7 +79,7 @@ public static class DcronHosting
     public static AkkaConfigurationBuilder WithWatchdog(this AkkaConfigurationBuilder builder, TimeProvider clock) => builder.WithActors((system, _) =>
     {
         var mediator = DistributedPubSub.Get(system).Mediator;
-        Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestBeside;
+        Func<string, bool> isSpokesman = new ClusterPeers(system).IsOldestExcept;
         Action<Update> publish = update => mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
         system.ActorOf(Props.Create(() => new WatchdogActor(clock, isSpokesman, publish)), ClusterPeers.WatchdogName);
     });
@@ -90,13 +90,13 @@ public static class DcronHosting
     {
         var self = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
         var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock, crontabs);
-        Draining.RegisterFarewell(system, executor, stoppedBy => Draining.ReportStopAsync(system, self, stoppedBy));
+        Draining.RegisterStopTimeReport(system, executor, stoppedBy => Draining.ReportStopAsync(system, self, stoppedBy));
     });
 
     /// <summary>Adds Dcron's own transport if certificates or linked executors need it, and the gateway for linked executors. Requires the scheduler's proxy.</summary>
     public static AkkaConfigurationBuilder WithTransport(this AkkaConfigurationBuilder builder, DcronSettings settings, NodeTrust? trust, TimeProvider clock)
     {
-        var gateway = settings.TakesLinks ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+        var gateway = settings.AcceptsLinks ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously) : null;
         if (trust is not null || gateway is not null)
             builder.AddHocon(RemotingSetup.Config, HoconAddMode.Prepend).AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
         return gateway is null ? builder : builder.WithActors((system, registry) =>
@@ -126,7 +126,7 @@ public static class DcronHosting
         var cluster = Cluster.Get(system);
         var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
-        var keeper = new MembershipCoordinator(self, settings.ClusterName, contact.FindSeeds(), () => Guid.NewGuid().ToString("n"), mayPause)
+        var coordinator = new MembershipCoordinator(self, settings.ClusterName, contact.FindSeeds(), () => Guid.NewGuid().ToString("n"), mayPause)
         {
             ChecksRevocations = contact.Trust is not null,
         };
@@ -134,19 +134,19 @@ public static class DcronHosting
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"), typeof(MemberList));
         var membership = system.ActorOf(
-            Props.Create(() => new MembershipActor(self, keeper, store, effects, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);
+            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);
 
         // Deregister on graceful shutdown, so that the next node to start need not wait to detect that this one is gone.
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
-            if (!NodeRemoval.IsRemoved(system)) keeper.Leave();
+            if (!NodeRemoval.IsRemoved(system)) coordinator.Leave();
             return Task.FromResult(Done.Instance);
         });
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "strike-off", async () =>
         {
             if (!NodeRemoval.IsRemoved(system))
-                await membership.Ask<Deregistered>(new Deregister(), StrikeOffWithin).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
+                await membership.Ask<Deregistered>(new Deregister(), DeregisterTimeout).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
             await store.DisposeAsync();
             return Done.Instance;
         });
@@ -158,30 +158,30 @@ public static class DcronHosting
     {
         // Fail at startup, not at the first job, if this file is unusable or the node is already running.
         using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log, fallback: settings.Fallback);
-        var rules = RulesOf(RunnerSettings.Read(system.Settings.Config));
+        var rules = CreateRules(RunnerSettings.Read(system.Settings.Config));
         var connectors = peers.AreLocal ? [] : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
         var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
         starts.Dispose();
-        ReloadedSettings.Of(system).Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : RulesOf(reloaded));
+        ReloadedSettings.For(system).Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : CreateRules(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
         return executor;
 
-        NodeRules RulesOf(RunnerOptions options) => NodeRules.Of(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
+        NodeRules CreateRules(RunnerOptions options) => NodeRules.Create(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
     }
 
     // Runs before the executor is created, because adoption must be complete when a scheduler requests the ledger.
     private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation incarnation, TimeProvider clock)
     {
-        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.Adopts)
+        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.IsAdoptionEnabled)
         {
             Fallback = settings.Fallback,
         };
         var shims = new Shims(options, clock, new BootClock(), text => system.Log.Warning("{0}", text));
         shims.OpenAsync().GetAwaiter().GetResult();
-        system.RegisterOnTermination(() => shims.DetachAsync().Wait(DetachWithin));
+        system.RegisterOnTermination(() => shims.DetachAsync().Wait(DetachTimeout));
         return shims;
     }
 }

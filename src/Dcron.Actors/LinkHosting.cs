@@ -18,20 +18,20 @@ namespace Dcron.Actors;
 
 /// <summary>A linked executor's options in addition to its <see cref="DcronSettings"/>.</summary>
 /// <param name="Port">The liveness port, which the process keeps open until it exits.</param>
-/// <param name="Ready">Called whenever a scheduler connects.</param>
-/// <param name="Follow">Applies trust updates in a cluster with certificates.</param>
+/// <param name="OnReady">Called whenever a scheduler connects.</param>
+/// <param name="ApplyTrust">Applies trust updates in a cluster with certificates.</param>
 public sealed record LinkedExecutor(
-    ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready,
-    Action<ClusterTrust> Follow, NodeCrontabs? Crontabs = null);
+    ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action OnReady,
+    Action<ClusterTrust> ApplyTrust, NodeCrontabs? Crontabs = null);
 
 /// <summary>Starts the actors of a linked executor, in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
 {
     /// <summary>More than one, because a scheduler node that is starting or stopping also closes the connection once.</summary>
-    private const int HangUpsThatTell = 3;
+    private const int MaxHangUps = 3;
 
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromMilliseconds(300);
-    private static readonly TimeSpan SayAgainAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryInterval = TimeSpan.FromMilliseconds(300);
+    private static readonly TimeSpan ProgressReportInterval = TimeSpan.FromSeconds(10);
 
     public static AkkaConfigurationBuilder WithLink(this AkkaConfigurationBuilder builder, DcronSettings settings, LinkedExecutor node, TimeProvider clock) =>
         builder.AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
@@ -42,19 +42,19 @@ public static class LinkHosting
                 var port = new LivenessPort(node.Port, self.Process, clock);
                 system.RegisterOnTermination(port.Dispose);
                 var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock, node.Crontabs);
-                var served = new Uplink(executor, peers, node.Ready, reason => _ = shutdown.Run(reason), node.Follow);
+                var served = new Uplink(executor, peers, node.OnReady, reason => _ = shutdown.Run(reason), node.ApplyTrust);
                 var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock), "uplink");
-                Draining.RegisterFarewell(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));
+                Draining.RegisterStopTimeReport(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));
                 // Certificate reports reach the scheduler through the uplink.
                 registry.Register<SchedulerProxy>(uplink);
             });
 
     /// <summary>Asks the seed nodes whether their cluster accepts links, and retries until one gives a definite answer.</summary>
-    /// <param name="waits">Called periodically with the reason for the wait.</param>
+    /// <param name="reportWaiting">Called periodically with the reason for the wait.</param>
     /// <returns>The reason that links are not accepted, as a clause, or null if they are.</returns>
-    public static async Task<string?> WhyNoLinkAsync(ClusterContact contact, Action<string> waits, TimeProvider clock, CancellationToken stop)
+    public static async Task<string?> WhyNoLinkAsync(ClusterContact contact, Action<string> reportWaiting, TimeProvider clock, CancellationToken stop)
     {
-        for (var (hangUps, said) = (0, clock.GetTimestamp()); ; await Task.Delay(AskAgainAfter, clock, stop))
+        for (var (hangUps, reportedAt) = (0, clock.GetTimestamp()); ; await Task.Delay(RetryInterval, clock, stop))
         {
             List<Dial> answers = [];
             await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
@@ -65,21 +65,21 @@ public static class LinkHosting
             }
 
             hangUps = answers.Exists(a => a is Dial.Failed { HungUp: true }) ? hangUps + 1 : 0;
-            if (hangUps == HangUpsThatTell) return "none of its seed nodes accepts links";
-            if (clock.GetElapsedTime(said) < SayAgainAfter) continue;
-            said = clock.GetTimestamp();
-            waits(string.Join("; ", answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")));
+            if (hangUps == MaxHangUps) return "none of its seed nodes accepts links";
+            if (clock.GetElapsedTime(reportedAt) < ProgressReportInterval) continue;
+            reportedAt = clock.GetTimestamp();
+            reportWaiting(string.Join("; ", answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")));
         }
 
         async Task<Dial> AskAsync(string seed)
         {
-            var dial = await Dial.ToAsync(seed, contact.Trust, clock, stop);
-            (dial as Dial.Answered)?.Line.Dispose();
+            var dial = await Dial.ConnectAsync(seed, contact.Trust, clock, stop);
+            (dial as Dial.Answered)?.Connection.Dispose();
             return dial;
         }
     }
 
     internal static LinkedNode NewProcess(DcronSettings settings, ImmutableSortedDictionary<string, string> tags) => new(
-        new Incarnation(Random.Shared.NextInt64(LinkedNode.FirstProcess, long.MaxValue)), settings.NodeName, Address: "", tags,
-        typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3), settings.Warrant);
+        new Incarnation(Random.Shared.NextInt64(LinkedNode.MinProcessId, long.MaxValue)), settings.NodeName, Address: "", tags,
+        typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3), settings.Lease);
 }

@@ -38,14 +38,14 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) => builder.WithFeature(TokenActor.Feature);
 
     public static AkkaConfigurationBuilder WithExecutorRegistry(this AkkaConfigurationBuilder builder, DcronSettings settings) =>
-        settings.TakesLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
+        settings.AcceptsLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
 
     /// <param name="trust">Null if the cluster has no certificates.</param>
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
     public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting, ChannelCopy channels) =>
-        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Around(AlertActor.Feature(alerting), channels));
+        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Wrap(AlertActor.Feature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);

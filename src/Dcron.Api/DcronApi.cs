@@ -23,7 +23,7 @@ public static class DcronApi
         services.TryAddEnumerable(ServiceDescriptor.Singleton<IStartupFilter, Proxies>());
         services.AddSingleton<FailedAttempts>().AddSingleton<RequestAuthentication>();
         services.TryAddSingleton<LogRing>();
-        services.AddScoped(OpsApi.ConsoleOf);
+        services.AddScoped(OpsApi.CreateConsole);
         services.AddRouting();
         services.AddClientLimit();
         services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
@@ -36,10 +36,10 @@ public static class DcronApi
     {
         var guard = new BrowserGuard(app.Services.GetRequiredService<ApiSettings>());
         var errors = new ApiErrors(app.Services.GetRequiredService<ILogger<ApiErrors>>());
-        app.Use(errors.AnswerAsync);
-        app.Use(guard.AdmitAsync);
+        app.Use(errors.InvokeAsync);
+        app.Use(guard.InvokeAsync);
         app.UseRateLimiter();
-        app.Use(RouteGuard.AdmitAsync);
+        app.Use(RouteGuard.AuthorizeAsync);
 
         var all = app.MapGroup("");
         ((IEndpointConventionBuilder)all).Add(HeadRequests.Allow);
@@ -51,7 +51,7 @@ public static class DcronApi
         ChangesApi.Map(api);
         ExecutionsApi.Map(api);
         HistoryApi.Map(api);
-        NightApi.Map(api);
+        RunReportApi.Map(api);
         BadgeApi.Map(api);
         BackfillApi.Map(api);
         ScheduleApi.Map(api);
@@ -60,7 +60,7 @@ public static class DcronApi
         NodesApi.Map(api);
         TrustApi.Map(api);
         ClusterApi.Map(api);
-        DeparturesApi.Map(api);
+        MembershipApi.Map(api);
         PausesApi.Map(api);
         QueueApi.Map(api);
         AlertsApi.Map(api);

@@ -13,19 +13,19 @@ public static class StandaloneApi
     /// <param name="tokens">Null if authentication is disabled.</param>
     public static void UseStandaloneApi(this IApplicationBuilder app, ApiSettings settings, StandaloneStatus status, OfflineTokens? tokens)
     {
-        app.Use(new BrowserGuard(settings).AdmitAsync);
+        app.Use(new BrowserGuard(settings).InvokeAsync);
         app.Run(http =>
         {
             http.Response.Headers.XContentTypeOptions = "nosniff";
             http.Response.Headers.CacheControl = "no-store";
-            var hasDetails = tokens?.Accepts(RequestCredentials.Of(http.Request)) ?? true;
+            var hasDetails = tokens?.Accepts(RequestCredentials.FromHeaders(http.Request)) ?? true;
             var report = status.Report(hasDetails);
             var isRead = HttpMethods.IsGet(http.Request.Method) || HttpMethods.IsHead(http.Request.Method);
             IResult answer = (isRead ? http.Request.Path.Value : null) switch
             {
-                "/health/live" => JsonAnswer.Of(new HealthReport([]).ToReadiness(hasDetails: false)),
-                "/health/ready" => JsonAnswer.Of(report.ToReadiness(hasDetails), StatusCodes.Status503ServiceUnavailable),
-                "/api/findings" => JsonAnswer.Of(report.ToResponse()),
+                "/health/live" => JsonReply.Create(new HealthReport([]).ToReadiness(hasDetails: false)),
+                "/health/ready" => JsonReply.Create(report.ToReadiness(hasDetails), StatusCodes.Status503ServiceUnavailable),
+                "/api/findings" => JsonReply.Create(report.ToResponse()),
                 _ => new ApiProblem(ProblemKind.SchedulerUnavailable, $"{report.Problems[0].Cause.TrimEnd('.')}. {report.Problems[0].Remedy}"),
             };
             return answer.ExecuteAsync(http);

@@ -10,8 +10,8 @@ using Dcron.Application.Changes;
 using Dcron.Application.Health;
 using Dcron.Application.Jobs;
 using Dcron.Application.Migration;
-using Dcron.Application.Night;
 using Dcron.Application.Nodes;
+using Dcron.Application.RunReports;
 
 namespace Dcron.Application;
 
@@ -29,14 +29,14 @@ public static class ApplicationServices
         .AddScoped<GuardedClient>()
         .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
         .AddScoped<IJobProjection, GuardedProjection>()
-        .AddScoped(scope => Shared(scope, view => view.Timeline))
-        .AddScoped(scope => Shared(scope, view => view.Warner))
+        .AddScoped(scope => ResolveShared(scope, view => view.Timeline))
+        .AddScoped(scope => ResolveShared(scope, view => view.Warner))
         .AddScoped<ExecutionList>()
         .AddScoped<JobService>()
         .AddScoped<BackfillService>()
         .AddScoped<ChangeRecorder>()
-        .AddSingleton<RepairQueue>()
-        .AddScoped<NightRepair>()
+        .AddSingleton<RerunQueue>()
+        .AddScoped<RerunService>()
         .AddScoped<MarkService>()
         .AddScoped<ChangeService>()
         .AddScoped<UndoService>()
@@ -52,7 +52,7 @@ public static class ApplicationServices
         .AddScoped<DkronImporter>();
 
     // These services cache calendars and nodes, so they are shared across requests.
-    private static T Shared<T>(IServiceProvider services, Func<CallerView, T> part) => services.GetRequiredService<CallerContext>().Caller is { } caller
-        ? part(services.GetRequiredService<CallerViews>().Of(caller))
+    private static T ResolveShared<T>(IServiceProvider services, Func<CallerView, T> part) => services.GetRequiredService<CallerContext>().Caller is { } caller
+        ? part(services.GetRequiredService<CallerViews>().GetView(caller))
         : ActivatorUtilities.CreateInstance<T>(services);
 }

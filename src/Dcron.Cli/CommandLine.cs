@@ -18,12 +18,12 @@ using Dcron.Cli.Executions;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Login;
 using Dcron.Cli.Migration;
-using Dcron.Cli.Night;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
 using Dcron.Cli.Primitives;
 using Dcron.Cli.Queue;
+using Dcron.Cli.RunReports;
 using Dcron.Cli.Status;
 using Dcron.Cli.Store;
 using Dcron.Cli.Tokens;
@@ -38,7 +38,7 @@ internal static class CommandLine
         "Command-line client for a Dcron cluster. Exit codes: 0 success, 1 request refused or operation failed, 2 usage error, 3 server unreachable.";
 
     // Response files are disabled, or '@daily' would be read as one.
-    private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
+    private static readonly ParserConfiguration ParserSettings = new() { ResponseFileTokenReplacer = null };
 
     public static async Task<int> RunAsync(IReadOnlyList<string> args, Terminal terminal)
     {
@@ -52,26 +52,26 @@ internal static class CommandLine
 
             // 'dcron help job' means 'dcron job --help'.
             if (args is ["help", ..]) args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
-            var parsed = Build(terminal).Parse(args, Parsing);
+            var parsed = Build(terminal).Parse(args, ParserSettings);
             UsageErrors.Check(parsed);
             var how = new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = terminal.Out, Error = terminal.Error };
             return await parsed.InvokeAsync(how);
         }
         catch (Failure failure)
         {
-            return Report(terminal, failure.Message, failure.Details, failure.ExitCode);
+            return ReportError(terminal, failure.Message, failure.Details, failure.ExitCode);
         }
         catch (OperationCanceledException)
         {
-            return Report(terminal, "interrupted", [], ExitCode.Interrupted);
+            return ReportError(terminal, "interrupted", [], ExitCode.Interrupted);
         }
-        catch (Exception e) when (Terminal.IsReaderGone(e))
+        catch (Exception e) when (Terminal.IsBrokenPipe(e))
         {
             return 0;
         }
         catch (Exception e)
         {
-            return Report(terminal, $"internal error ({e.GetType().Name}): {OneLine(e.Message)}", [], ExitCode.Fault);
+            return ReportError(terminal, $"internal error ({e.GetType().Name}): {OneLine(e.Message)}", [], ExitCode.InternalError);
         }
     }
 
@@ -100,13 +100,13 @@ internal static class CommandLine
             ClusterCommands.Build(options),
             TokenCommands.Build(options),
             TokenCommands.WhoAmI(options),
-            NightVerb.Build(options),
+            RunReportVerb.Build(options),
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
             AlertCommands.Build(options, ChannelCommands.Build(options)),
-            ChannelCommands.Build(options).AsDuplicate(),
-            SilenceCommands.Build(options).AsDuplicate(),
+            ChannelCommands.Build(options).AsLegacyAlias(),
+            SilenceCommands.Build(options).AsLegacyAlias(),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
             BackupCommands.Build(options),
@@ -133,7 +133,7 @@ internal static class CommandLine
         return root;
     }
 
-    private static int Report(Terminal terminal, string message, IEnumerable<string> details, int exitCode)
+    private static int ReportError(Terminal terminal, string message, IEnumerable<string> details, int exitCode)
     {
         terminal.Flush();
         terminal.Error.WriteLine("dcron: " + message);

@@ -7,8 +7,8 @@ internal static class Program
 {
     private static async Task<int> Main(string[] args)
     {
-        if (ProxyRules.NoProxyOf(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
-        using var terminal = Terminal.OfProcess();
+        if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
+        using var terminal = Terminal.ForCurrentProcess();
         return await CommandLine.RunAsync(args, terminal);
     }
 }

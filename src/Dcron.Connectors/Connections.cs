@@ -11,13 +11,13 @@ internal static class Connections
     public const string ClientName = "dcron";
 
     /// <summary>Timeout for connecting and authenticating.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>The server certificate validator for a job, or null to use the system's trust store.</summary>
-    public static RemoteCertificateValidationCallback? Trust(ConnectorWork work)
+    public static RemoteCertificateValidationCallback? CreateCertificateValidator(ConnectorWork work)
     {
         if (work.Flag("tls.skipVerify")) return (_, certificate, _, _) => certificate is not null;
-        if (Authorities(work) is not { } authorities) return null;
+        if (LoadAuthorities(work) is not { } authorities) return null;
         return (_, certificate, chain, errors) =>
         {
             if (certificate is not X509Certificate2 shown || chain is null || errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return false;
@@ -28,7 +28,7 @@ internal static class Connections
     }
 
     /// <summary>The certificates in <c>tls.caFile</c>, or null if the job does not set it.</summary>
-    public static X509Certificate2Collection? Authorities(ConnectorWork work)
+    public static X509Certificate2Collection? LoadAuthorities(ConnectorWork work)
     {
         if (work.Text("tls.caFile") is not { } file) return null;
         try

@@ -21,11 +21,11 @@ public sealed class GrpcConnector : IConnector
         var requests = ConnectorRules.Requests(body);
 
         // A redirect would bypass dcron.executor.allow.urls.
-        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Connections.Patience };
-        handler.SslOptions.RemoteCertificateValidationCallback = Connections.Trust(work);
+        using var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseProxy = false, ConnectTimeout = Connections.ConnectTimeout };
+        handler.SslOptions.RemoteCertificateValidationCallback = Connections.CreateCertificateValidator(work);
         using var channel = GrpcChannel.ForAddress(url.GetLeftPart(UriPartial.Authority), new GrpcChannelOptions { HttpHandler = handler });
-        var calls = new RawCalls(channel.CreateCallInvoker(), new CallOptions(MetadataOf(work), cancellationToken: stop));
-        var (method, types) = await new ServerSchema(calls).FindAsync(url.Segments[1].TrimEnd('/'), url.Segments[2], requests.SelectMany(WellKnown.TypesIn));
+        var calls = new RawCalls(channel.CreateCallInvoker(), new CallOptions(CreateMetadata(work), cancellationToken: stop));
+        var (method, types) = await new ServerSchema(calls).FindAsync(url.Segments[1].TrimEnd('/'), url.Segments[2], requests.SelectMany(WellKnown.FindAnyTypeNames));
 
         var answers = new ProtobufToJson(types);
         var status = await calls.CallAsync(
@@ -42,7 +42,7 @@ public sealed class GrpcConnector : IConnector
         _ => [.. requests.Select(request => new JsonToProtobuf(types).Encode(method.InputType, request, "work.body"))],
     };
 
-    private static Metadata MetadataOf(ConnectorWork work)
+    private static Metadata CreateMetadata(ConnectorWork work)
     {
         var metadata = new Metadata();
         foreach (var (name, value) in work.Headers())

@@ -12,7 +12,7 @@ internal static class JetStreamPublish
     public const string IdHeader = "Nats-Msg-Id";
 
     /// <summary>A deduplication ID that is the same for every attempt of an execution. Null if the job sets its own.</summary>
-    public static string? MessageId(ConnectorWork work)
+    public static string? CreateMessageId(ConnectorWork work)
     {
         if (Header(IdHeader) is not null) return null;
         // Two clusters can have the same execution ID and share a stream. The hash keeps their different messages from counting as duplicates.
@@ -24,16 +24,16 @@ internal static class JetStreamPublish
 
     /// <returns>A line for the output.</returns>
     /// <exception cref="ConnectorException">No stream acknowledged the message.</exception>
-    public static async Task<string> AcknowledgedAsync(INatsSub<byte[]> replies, string subject, int bytes, CancellationToken stop)
+    public static async Task<string> WaitForAcknowledgementAsync(INatsSub<byte[]> replies, string subject, int bytes, CancellationToken stop)
     {
         NatsMsg<byte[]> reply;
         try
         {
-            reply = await replies.Msgs.ReadAsync(stop).AsTask().WaitAsync(Connections.Patience, TimeProvider.System, stop);
+            reply = await replies.Msgs.ReadAsync(stop).AsTask().WaitAsync(Connections.ConnectTimeout, TimeProvider.System, stop);
         }
         catch (TimeoutException)
         {
-            throw NatsConnector.NotConfirmed(subject, $"no stream acknowledged the message within {Connections.Patience.TotalSeconds} s");
+            throw NatsConnector.NotConfirmed(subject, $"no stream acknowledged the message within {Connections.ConnectTimeout.TotalSeconds} s");
         }
 
         if (reply.HasNoResponders) throw NatsConnector.NotConfirmed(subject, "no stream listens on this subject; create one, or check that it is available");

@@ -17,30 +17,30 @@ public sealed class KafkaConnector : IConnector
 
         // Continue asynchronously, because Dispose waits for the library's callback thread.
         var delivered = new TaskCompletionSource<TopicPartitionOffset>(TaskCreationOptions.RunContinuationsAsynchronously);
-        string? trouble = null;
-        using var producer = new ProducerBuilder<byte[]?, byte[]>(ConfigOf(work))
+        string? lastError = null;
+        using var producer = new ProducerBuilder<byte[]?, byte[]>(CreateConfig(work))
             .SetLogHandler((_, _) => { })
             .SetErrorHandler((_, error) =>
             {
                 // One broker's error is not fatal, because another may accept the record. Authentication would fail on all of them.
                 if (error.IsFatal || error.Code == ErrorCode.Local_Authentication) Fail(error.Reason);
-                else if (error.Code != ErrorCode.Local_AllBrokersDown) writeLine(trouble = error.Reason);
+                else if (error.Code != ErrorCode.Local_AllBrokersDown) writeLine(lastError = error.Reason);
             })
             .Build();
         producer.Produce(work.Text("topic"), message, report =>
         {
             if (!report.Error.IsError) delivered.TrySetResult(report.TopicPartitionOffset);
-            else Fail(report.Error.IsLocalError && trouble is not null ? $"{report.Error.Reason}; {trouble}" : report.Error.Reason);
+            else Fail(report.Error.IsLocalError && lastError is not null ? $"{report.Error.Reason}; {lastError}" : report.Error.Reason);
         });
 
-        var place = await delivered.Task.WaitAsync(stop);
-        writeLine($"The broker has confirmed {message.Value.Length} bytes: topic {place.Topic}, partition {place.Partition.Value}, offset {place.Offset}.");
+        var position = await delivered.Task.WaitAsync(stop);
+        writeLine($"The broker has confirmed {message.Value.Length} bytes: topic {position.Topic}, partition {position.Partition.Value}, offset {position.Offset}.");
         return null;
 
         void Fail(string why) => delivered.TrySetException(new ConnectorException($"not confirmed for the topic '{work.Text("topic")}': {why}"));
     }
 
-    private static ProducerConfig ConfigOf(ConnectorWork work)
+    private static ProducerConfig CreateConfig(ConnectorWork work)
     {
         var (servers, user) = (work.Servers(), work.Text("user"));
         var config = new ProducerConfig
@@ -51,12 +51,12 @@ public sealed class KafkaConnector : IConnector
             // Prevents duplicates from the library's own retries.
             EnableIdempotence = true,
             LingerMs = 0,
-            MessageTimeoutMs = (int)Connections.Patience.TotalMilliseconds,
+            MessageTimeoutMs = (int)Connections.ConnectTimeout.TotalMilliseconds,
             EnableMetricsPush = false,
         };
         config.Set("partitioner", $"{work.Text("partitioner")}_random");
         config.Set("security.protocol", (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext"));
-        if (Connections.Authorities(work) is { } authorities) config.SslCaPem = authorities.ExportCertificatePems();
+        if (Connections.LoadAuthorities(work) is { } authorities) config.SslCaPem = authorities.ExportCertificatePems();
         if (work.Flag("tls.skipVerify")) config.EnableSslCertificateVerification = false;
         if (user is null) return config;
         (config.SaslUsername, config.SaslPassword) = (user, work.Text("password"));

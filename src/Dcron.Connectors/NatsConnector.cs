@@ -11,8 +11,8 @@ public sealed class NatsConnector : IConnector
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
-        var (subject, body, errors) = (work.Text("subject")!, work.Body(), new Errors());
-        var connection = new NatsConnection(NatsOptions.Of(work) with { LoggerFactory = errors });
+        var (subject, body, errors) = (work.Text("subject")!, work.Body(), new ErrorCapturingLogger());
+        var connection = new NatsConnection(NatsOptions.Create(work) with { LoggerFactory = errors });
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         // Prevent reconnects: the library could use a server that the job does not list, and a PONG on a new connection proves nothing.
         connection.OnConnectingAsync = server =>
@@ -27,14 +27,14 @@ public sealed class NatsConnector : IConnector
             await connecting.WaitAsync(stop);
             var publishing = PublishAsync();
             var first = await Task.WhenAny(publishing, lost.Task).WaitAsync(stop);
-            if (errors.OfServer is not null || first == lost.Task || first.IsCanceled)
-                throw NotConfirmed(subject, errors.OfServer ?? "the connection was lost");
+            if (errors.ServerError is not null || first == lost.Task || first.IsCanceled)
+                throw NotConfirmed(subject, errors.ServerError ?? "the connection was lost");
             writeLine(await publishing);
             return null;
         }
         catch (NatsException fault) when (connecting.IsFaulted)
         {
-            throw new ConnectorException($"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.Last ?? fault).GetBaseException().Message}");
+            throw new ConnectorException($"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.LastException ?? fault).GetBaseException().Message}");
         }
         finally
         {
@@ -54,24 +54,24 @@ public sealed class NatsConnector : IConnector
                 return $"The server accepted {body.Length} bytes for the subject '{subject}'.";
             }
 
-            if (JetStreamPublish.MessageId(work) is { } id) headers?[JetStreamPublish.IdHeader] = id;
+            if (JetStreamPublish.CreateMessageId(work) is { } id) headers?[JetStreamPublish.IdHeader] = id;
             var inbox = connection.NewInbox();
             var replies = await connection.SubscribeCoreAsync<byte[]>(inbox, cancellationToken: stop);
             // Check the subscribe permission first. Without it, the message would be stored but never acknowledged.
             await FlushAsync();
             await connection.PublishAsync(subject, body, headers, replyTo: inbox, cancellationToken: stop);
             await FlushAsync();
-            return await JetStreamPublish.AcknowledgedAsync(replies, subject, body.Length, stop);
+            return await JetStreamPublish.WaitForAcknowledgementAsync(replies, subject, body.Length, stop);
         }
 
         async Task FlushAsync()
         {
             await connection.PingAsync(stop);
-            if (errors.OfServer is { } error) throw NotConfirmed(subject, error);
+            if (errors.ServerError is { } error) throw NotConfirmed(subject, error);
         }
     }
 
-    internal static ConnectorException NotConfirmed(string subject, string why) => new($"not confirmed for the subject '{subject}': {why}");
+    internal static ConnectorException NotConfirmed(string subject, string reason) => new($"not confirmed for the subject '{subject}': {reason}");
 
     private static async Task CloseAsync(NatsConnection connection, Task connecting)
     {
@@ -80,17 +80,17 @@ public sealed class NatsConnector : IConnector
     }
 
     // Captures server errors from the library's log, which the reader writes in order. Its error event could arrive after the PONG.
-    private sealed class Errors : ILoggerFactory, ILogger
+    private sealed class ErrorCapturingLogger : ILoggerFactory, ILogger
     {
-        public string? OfServer { get; private set; }
+        public string? ServerError { get; private set; }
 
-        public Exception? Last { get; private set; }
+        public Exception? LastException { get; private set; }
 
         public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
         {
-            Last = exception ?? Last;
+            LastException = exception ?? LastException;
             if (eventId == NatsLogEvents.Protocol && state is IReadOnlyList<KeyValuePair<string, object?>> and [{ Key: "Error", Value: string error }, ..])
-                OfServer ??= error;
+                ServerError ??= error;
         }
 
         public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;

@@ -10,9 +10,9 @@ internal static class NatsOptions
     private static readonly string[] CredentialsSections = ["-----BEGIN NATS USER JWT-----", "-----BEGIN USER NKEY SEED-----"];
 
     /// <exception cref="ConnectorException">The CA file, the credentials or the seed are not usable.</exception>
-    public static NatsOpts Of(ConnectorWork work)
+    public static NatsOpts Create(ConnectorWork work)
     {
-        var trust = Connections.Trust(work);
+        var trust = Connections.CreateCertificateValidator(work);
         var tls = trust is null ? NatsTlsOpts.Default : new NatsTlsOpts
         {
             ConfigureClientAuthentication = options =>
@@ -25,7 +25,7 @@ internal static class NatsOptions
         {
             Url = string.Join(',', work.Servers().Select(server => server.AbsoluteUri)),
             Name = Connections.ClientName,
-            AuthOpts = Authentication(work),
+            AuthOpts = CreateAuthOptions(work),
             TlsOpts = work.Flag("tlsHandshakeFirst") ? tls with { Mode = TlsMode.Implicit } : tls,
             WebSocketOpts = new NatsWebSocketOpts
             {
@@ -35,15 +35,15 @@ internal static class NatsOptions
                     return default;
                 },
             },
-            ConnectTimeout = Connections.Patience / work.Servers().Count,
-            RequestTimeout = Connections.Patience,
-            CommandTimeout = Connections.Patience,
+            ConnectTimeout = Connections.ConnectTimeout / work.Servers().Count,
+            RequestTimeout = Connections.ConnectTimeout,
+            CommandTimeout = Connections.ConnectTimeout,
         };
     }
 
-    private static NatsAuthOpts Authentication(ConnectorWork work)
+    private static NatsAuthOpts CreateAuthOptions(ConnectorWork work)
     {
-        if (work.Text("nkeySeed")?.Trim() is { } seed) return new NatsAuthOpts { Seed = seed, NKey = PublicKey(seed) };
+        if (work.Text("nkeySeed")?.Trim() is { } seed) return new NatsAuthOpts { Seed = seed, NKey = GetPublicKey(seed) };
         if (work.Text("credentials") is not { } credentials)
             return new NatsAuthOpts { Username = work.Text("user"), Password = work.Text("password"), Token = work.Text("token") };
         return CredentialsSections.All(section => credentials.Contains(section, StringComparison.Ordinal))
@@ -51,7 +51,7 @@ internal static class NatsOptions
             : throw new ConnectorException("not sent: work.credentials must be the content of a .creds file, with the user's JWT and NKey seed");
     }
 
-    private static string PublicKey(string seed)
+    private static string GetPublicKey(string seed)
     {
         try
         {

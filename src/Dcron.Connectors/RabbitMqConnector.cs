@@ -7,7 +7,7 @@ namespace Dcron.Connectors;
 /// <summary>Publishes one message, and waits for the broker's confirmation.</summary>
 public sealed class RabbitMqConnector : IConnector
 {
-    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(5);
 
     public string Kind => ConnectorKind.RabbitMq;
 
@@ -15,7 +15,7 @@ public sealed class RabbitMqConnector : IConnector
     {
         var (exchange, key, body) = (work.Text("exchange") ?? "", work.Text("routingKey")!, work.Body());
         var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
-        var (factory, sockets) = (FactoryOf(work), new List<ITcpClient>());
+        var (factory, sockets) = (CreateFactory(work), new List<ITcpClient>());
         // Track the sockets to close them here, because the library does not disconnect from an unresponsive broker.
         factory.SocketFactory = family =>
         {
@@ -35,7 +35,7 @@ public sealed class RabbitMqConnector : IConnector
             var channel = await connection.CreateChannelAsync(confirmed, stop);
             if (work.Flag("declareQueue") && !await QueueExistsAsync(connection, key, stop))
                 await channel.QueueDeclareAsync(key, work.Flag("durable"), work.Flag("exclusive"), work.Flag("autoDelete"), cancellationToken: stop);
-            await channel.BasicPublishAsync(exchange, key, work.Flag("mandatory"), PropertiesOf(work), body, stop);
+            await channel.BasicPublishAsync(exchange, key, work.Flag("mandatory"), CreateProperties(work), body, stop);
             writeLine($"The broker has confirmed {body.Length} bytes for {route}.");
             return null;
         }
@@ -53,7 +53,7 @@ public sealed class RabbitMqConnector : IConnector
         {
             // Ignore close errors, or a confirmed message would count as failed and be sent again.
             if (connection is not null)
-                await CloseAsync(connection).WaitAsync(Farewell, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await CloseAsync(connection).WaitAsync(CloseTimeout, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             sockets.ForEach(socket => socket.Dispose());
         }
     }
@@ -79,7 +79,7 @@ public sealed class RabbitMqConnector : IConnector
         await using (connection) await connection.AbortAsync();
     }
 
-    private static BasicProperties PropertiesOf(ConnectorWork work) => new()
+    private static BasicProperties CreateProperties(ConnectorWork work) => new()
     {
         ContentType = work.Text("contentType"),
         MessageId = work.Text("messageId"),
@@ -87,7 +87,7 @@ public sealed class RabbitMqConnector : IConnector
         Headers = work.Headers().ToDictionary(header => header.Name, header => (object?)header.Value),
     };
 
-    private static ConnectionFactory FactoryOf(ConnectorWork work)
+    private static ConnectionFactory CreateFactory(ConnectorWork work)
     {
         var server = work.Servers()[0];
         return new ConnectionFactory
@@ -97,11 +97,11 @@ public sealed class RabbitMqConnector : IConnector
             VirtualHost = server.AbsolutePath.Length > 1 ? Uri.UnescapeDataString(server.AbsolutePath[1..]) : ConnectionFactory.DefaultVHost,
             UserName = work.Text("user") ?? ConnectionFactory.DefaultUser,
             Password = work.Text("password") ?? ConnectionFactory.DefaultPass,
-            Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server)) { CertificateValidationCallback = Connections.Trust(work) },
+            Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server)) { CertificateValidationCallback = Connections.CreateCertificateValidator(work) },
             AutomaticRecoveryEnabled = false,
-            RequestedConnectionTimeout = Connections.Patience,
-            HandshakeContinuationTimeout = Connections.Patience,
-            ContinuationTimeout = Connections.Patience,
+            RequestedConnectionTimeout = Connections.ConnectTimeout,
+            HandshakeContinuationTimeout = Connections.ConnectTimeout,
+            ContinuationTimeout = Connections.ConnectTimeout,
         };
     }
 }

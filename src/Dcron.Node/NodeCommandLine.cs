@@ -7,8 +7,8 @@ using Dcron.Node.Setup;
 namespace Dcron.Node;
 
 /// <summary>The parsed command line of dcrond.</summary>
-/// <param name="Ended">Set if the process should exit because a subcommand ran, or because help, the version or an error was printed.</param>
-internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? Ended)
+/// <param name="ExitCode">Set if the process should exit because a subcommand ran, or because help, the version or an error was printed.</param>
+internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? ExitCode)
 {
     /// <param name="console">Output for help, errors and subcommands.</param>
     public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
@@ -29,25 +29,25 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
 
         if (result.Action != root.Action) return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
         string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
-        if (result.GetValue(optional) is { } missing && first is [] && WhyNotWithout(missing, options.SettingsOf(result), environment) is { } unset)
+        if (result.GetValue(optional) is { } missing && first is [] && WhyConfigFileIsRequired(missing, options.GetSettings(result), environment) is { } unset)
         {
             await console.Error.WriteLineAsync($"dcrond: {unset}");
             return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
         }
 
         var crontab = NodeOptions.AsSetting(CrontabKeys.FileKey, result.GetValue(syntax.Crontab));
-        string[] settings = [.. options.SettingsOf(result), .. crontab, .. syntax.Webhooks.SelectMany(hook => hook.SettingsOf(result))];
-        return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(syntax.PrintConfig), null);
+        string[] settings = [.. options.GetSettings(result), .. crontab, .. syntax.Webhooks.SelectMany(hook => hook.ToSettings(result))];
+        return new NodeCommandLine([.. first, .. options.GetConfigFiles(result)], settings, result.GetValue(syntax.PrintConfig), null);
     }
 
     // A service must not start empty and unauthenticated just because init was run in another directory.
-    private static string? WhyNotWithout(string file, string[] settings, IDictionary environment)
+    private static string? WhyConfigFileIsRequired(string file, string[] settings, IDictionary environment)
     {
         try
         {
-            var dataDir = ConfigLayers.DataDirOf(NodeConfig.OverlaysOf(settings, environment));
-            return NodeFile.IsIn(dataDir) ? null : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
-                + $"with --data-dir {NodeDraft.Quoted(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
+            var dataDir = ConfigLayers.DataDirOf(NodeConfig.ReadOverlays(settings, environment));
+            return NodeFile.ExistsIn(dataDir) ? null : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
+                + $"with --data-dir {NodeDraft.QuoteIfNeeded(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
         }
         catch (ConfigException)
         {

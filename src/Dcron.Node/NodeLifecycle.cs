@@ -30,9 +30,9 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     private const int MaxRetrySeconds = 60;
 
     private static readonly TimeSpan HealthyAfter = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan ReportWaitAfter = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan StoreAnswersWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DownedRequestTimeout = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan SlowStepThreshold = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StoreProbeTimeout = TimeSpan.FromSeconds(2);
 
     private Lazy<OutageState> outages = null!;
     private StandaloneHost? standalone;
@@ -47,19 +47,19 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         {
             DataFolderFormat.Check(config.DataDir);
             CreateDataDir(config.DataDir);
-            foreach (var exposure in Exposure.Of(config, Environment.IsPrivilegedProcess)) log.Warning("Security: {Warning:l}", exposure);
+            foreach (var exposure in Exposure.FindProblems(config, Environment.IsPrivilegedProcess)) log.Warning("Security: {Warning:l}", exposure);
             outages = new(() => new OutageState(config.Application, new SerilogLoggerFactory(log).CreateLogger<OutageState>()));
             await using var local = await CrontabHost.StartAsync(config, reloader, log);
-            if (!config.IsFallback) reloader.Remember(config);
-            if (config.NamedAfter is { } host && host.NameIn(config.DataDir) != host.HostName)
+            if (!config.IsFallback) reloader.SaveLastValidSettings(config);
+            if (config.NamedAfter is { } host && host.ResolveName(config.DataDir) != host.HostName)
                 log.Information("The host is now named {Host:l}. This node keeps its name, unless you set dcron.node.name", host.HostName);
             if (local is null) return await RunInClusterAsync(config, null);
             await RunWithCrontabsAsync(config, local);
-            return Stopped(log);
+            return ReportStopped(log);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
-            return Stopped(log);
+            return ReportStopped(log);
         }
         catch (Exception e)
         {
@@ -87,7 +87,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         }
     }
 
-    private static StartException? Explain(Exception e) => e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.Explain(e);
+    private static StartException? Explain(Exception e) => e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.FindStoreError(e);
 
     private async Task RunWithCrontabsAsync(NodeConfig config, CrontabHost local)
     {
@@ -125,7 +125,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
             }
 
             // A revocation is intended, and its alert would never be resolved.
-            if (TrustAgent.RevocationOf(config) is null) await reporting.ReportAsync(config, failure.Code, failure.Message);
+            if (TrustAgent.GetRevocationMessage(config) is null) await reporting.ReportAsync(config, failure.Code, failure.Message);
             if (TimeProvider.System.GetElapsedTime(began) > HealthyAfter) failures = 1;
             var seconds = Math.Min(failures, MaxRetrySeconds);
             log.Warning("Plain crontab lines keep running, and their history follows later. Trying to join again in {Seconds} s", seconds);
@@ -169,7 +169,7 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     private async Task ReportIfSlowAsync(Task step, NodeConfig config, NodeExitCode code, string cause)
     {
         if (standalone is null) return;
-        await step.WaitAsync(ReportWaitAfter, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await step.WaitAsync(SlowStepThreshold, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!step.IsCompleted) await standalone.ReportAsync(config, code, cause);
     }
 
@@ -178,46 +178,46 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
         await OpenProbesAsync(config);
         using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
         NodePorts.Check(config, standalone is { HoldsHttpPort: true });
-        if (TrustAgent.RevocationOf(config) is not null) EndCommands(config);
+        if (TrustAgent.GetRevocationMessage(config) is not null) TerminateCommands(config);
         var renewal = TrustAgent.PrepareAsync(config, log, stop);
         await ReportIfSlowAsync(renewal, config, NodeExitCode.Configuration, "It is waiting for a new certificate. Check that it can reach a scheduler node.");
         await renewal;
         SqliteFolder.CheckStart(config.Storage);
-        SqliteFolder.NoteLoss(config.Storage);
-        await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.Of(config.Storage), log, TimeProvider.System);
-        config = config.With(PostgreSqlStart.WithNamedSessions(config.Storage));
+        SqliteFolder.MarkIfJournalLost(config.Storage);
+        await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.From(config.Storage), log, TimeProvider.System);
+        config = config.WithStorage(PostgreSqlStart.WithNamedSessions(config.Storage));
         await using var abandoned = new AbandonedTransactions(config.Storage, log);
         var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
-        var checking = etcd?.WhenItServesAsync(check, stop) ?? check();
+        var checking = etcd?.RunWhenAvailableAsync(check, stop) ?? check();
         if (etcd is not null) await ReportIfSlowAsync(checking, config, NodeExitCode.Store, "It is waiting for the managed etcd. Run 'dcrond store status'.");
         foreach (var warning in await checking) log.Warning("{Warning}", warning);
-        config = config.With(await PostgreSqlStart.WithTablesLeftAloneAsync(config.Storage, stop));
-        using var sqlite = SqliteFolder.Hold(config.Storage);
-        await using var pods = config.FindsSeeds ? KubernetesPods.Open(config.Hocon) : null;
+        config = config.WithStorage(await PostgreSqlStart.SkipExistingTableCreationAsync(config.Storage, stop));
+        using var sqlite = SqliteFolder.HoldJournalOpen(config.Storage);
+        await using var pods = config.DiscoversSeeds ? KubernetesPods.Open(config.Hocon) : null;
         if (pods is not null) config = config with { SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System) };
         started?.Invoke();
         while (true)
         {
             var (reason, cause, refusal) = await RunHostAsync(config, crontabs);
-            var revoked = TrustAgent.RevocationOf(config) ?? refusal;
-            if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
+            var revoked = TrustAgent.GetRevocationMessage(config) ?? refusal;
+            if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.QueryTimeout);
             if (revoked is not null)
             {
                 config.TrustFiles?.SaveRevocation();
-                EndCommands(config);
-                log.Error("{End:l}: {Reason:l}", EndOf(config), revoked);
+                TerminateCommands(config);
+                log.Error("{End:l}: {Reason:l}", DescribeExit(config), revoked);
                 return NodeExitCode.Configuration;
             }
 
-            if (reason is not Rejoining || stop.IsCancellationRequested) return ExitCodeOf(reason, cause, config, log);
+            if (reason is not Rejoining || stop.IsCancellationRequested) return ReportExit(reason, cause, config, log);
             log.Information("Rejoining the cluster");
         }
     }
 
-    private static string EndOf(NodeConfig config) => config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
+    private static string DescribeExit(NodeConfig config) => config.Crontabs.WatchesAny ? "This node has left its cluster" : "dcrond is exiting";
 
     // A revoked node never returns to adopt its running commands.
-    private void EndCommands(NodeConfig config)
+    private void TerminateCommands(NodeConfig config)
     {
         try
         {
@@ -233,12 +233,12 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     private async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(NodeConfig config, NodeCrontabs? crontabs)
     {
         if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
-        var isLinked = await LinkedHost.IsChosenAsync(config, log, stop);
+        var isLinked = await LinkedHost.ShouldLinkAsync(config, log, stop);
         if (standalone is not null) await standalone.DisposeAsync();
         using var host = reloader.Build(
             config, current => isLinked ? LinkedHost.Build(current, log, crontabs) : NodeHost.Build(current, log, ring, crontabs, outages));
         Services = host.Services;
-        probes?.Follow(host);
+        probes?.TrackHost(host);
         try
         {
             await host.StartAsync();
@@ -252,49 +252,49 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
 
         var system = host.Services.GetRequiredService<ActorSystem>();
         var shutdown = CoordinatedShutdown.Get(system);
-        var cause = ShutdownCause.Of(system);
+        var cause = ShutdownCause.For(system);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var readiness = host.Services.GetRequiredService<Readiness>();
         var revocation = RevocationNotice.WatchJoinAsync(config, system, () => readiness.IsReady, lifetime.ApplicationStopping);
         using var stopping = stop.Register(lifetime.StopApplication);
         await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
-        if (shutdown.ShutdownReason is null && config.Has(NodeRoles.Scheduler) && config.Has(NodeRoles.Executor) && await IsStoreFailingAsync(host))
+        if (shutdown.ShutdownReason is null && config.HasRole(NodeRoles.Scheduler) && config.HasRole(NodeRoles.Executor) && await IsStoreFailingAsync(host))
             await ExecutorShutdown.SkipIdleDrainAsync(system, crontabs, isRestart(), TimeProvider.System);
         if (isRestart()) _ = shutdown.Run(Restarting.Instance);
         // On a downed node, open requests would wait for an unreachable scheduler while the cluster waits for the node's restart.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
-        using var patience = new CancellationTokenSource(isDowned ? LastAnswers : Timeout.InfiniteTimeSpan, TimeProvider.System);
-        await host.StopAsync(patience.Token);
+        using var stopTimeout = new CancellationTokenSource(isDowned ? DownedRequestTimeout : Timeout.InfiniteTimeSpan, TimeProvider.System);
+        await host.StopAsync(stopTimeout.Token);
         return (shutdown.ShutdownReason, cause.Reason, await revocation);
     }
 
     private static async Task<bool> IsStoreFailingAsync(IHost host)
     {
-        using var timeout = new CancellationTokenSource(StoreAnswersWithin, TimeProvider.System);
-        var looking = host.Services.GetRequiredService<OutageProbe>().LookAsync(timeout.Token);
+        using var timeout = new CancellationTokenSource(StoreProbeTimeout, TimeProvider.System);
+        var looking = host.Services.GetRequiredService<OutageProbe>().CheckAsync(timeout.Token);
         await ((Task)looking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return looking.IsCompletedSuccessfully && (await looking).Store is not null;
     }
 
-    internal static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, string? cause, NodeConfig config, ILogger log)
+    internal static NodeExitCode ReportExit(CoordinatedShutdown.Reason? reason, string? cause, NodeConfig config, ILogger log)
     {
         switch (reason)
         {
             case CoordinatedShutdown.ClusterDowningReason:
                 cause ??= "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
-                log.Error("{End:l}: {Cause:l}. {Advice:l}", EndOf(config), cause, RevocationNotice.AdviceTo(config));
+                log.Error("{End:l}: {Cause:l}. {Advice:l}", DescribeExit(config), cause, RevocationNotice.GetRejoinAdvice(config));
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
-                log.Error("{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).", EndOf(config));
+                log.Error("{End:l}: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).", DescribeExit(config));
                 return NodeExitCode.Downed;
             default:
                 // The stop is logged later, after the crontab lines have stopped.
-                return config.Crontabs.WatchesAny ? NodeExitCode.Ok : Stopped(log);
+                return config.Crontabs.WatchesAny ? NodeExitCode.Ok : ReportStopped(log);
         }
     }
 
-    private static NodeExitCode Stopped(ILogger log)
+    private static NodeExitCode ReportStopped(ILogger log)
     {
         log.Information("dcrond has stopped");
         return NodeExitCode.Ok;

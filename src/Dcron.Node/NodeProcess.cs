@@ -14,7 +14,7 @@ namespace Dcron.Node;
 internal static class NodeProcess
 {
     /// <summary>Starting a process blocks a thread. With the default of one thread per core, launches in the same second queue up. The slowest of 100 launches is then 50 ms late (100 ms during a failover), compared with 10 ms at this minimum.</summary>
-    private const int LeastThreads = 16;
+    private const int MinWorkerThreads = 16;
 
     /// <param name="load">Reads the configuration again.</param>
     /// <param name="start">Reads it as the next process would.</param>
@@ -22,10 +22,10 @@ internal static class NodeProcess
         NodeConfig config, Func<NodeConfig> load, Func<NodeConfig> start, ReloadSignals? hangUps, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
-        ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
+        ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
         var (ring, levels) = (new LogRing(), new LogLevels(config));
         await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;
-        await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines, levels);
+        await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.LogSink, levels);
         export?.Start(log);
         log.Information(
             "Starting dcrond {Version:l}: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
@@ -36,6 +36,6 @@ internal static class NodeProcess
         using var signals = new StopSignals(log, () => new SystemdNotifier().IsEnabled || reloader.AllowsRestart(start), service?.Stop ?? default);
         hangUps?.Attach(reloader.Reload, log);
         if (!OperatingSystem.IsWindows()) config = config with { ShimProgram = ShimProgram.CommandLine };
-        return await new NodeLifecycle(reloader, log, ring, () => signals.IsRestart, service?.Started, signals.Told).RunAsync(config);
+        return await new NodeLifecycle(reloader, log, ring, () => signals.IsRestart, service?.Started, signals.Stopping).RunAsync(config);
     }
 }

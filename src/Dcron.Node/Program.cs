@@ -14,7 +14,7 @@ using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 
 // The crontab command, a shim and a PAM wrapper load neither the settings nor Akka.
-if (OperatingSystem.IsLinux() && CrontabProgram.IsCalled()) return await CrontabProgram.RunAsync(args);
+if (OperatingSystem.IsLinux() && CrontabProgram.IsInvokedAsCrontab()) return await CrontabProgram.RunAsync(args);
 if (OperatingSystem.IsLinux() && args is [PamProgram.Verb]) return PamProgram.Run();
 if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.
@@ -27,9 +27,9 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
 {
     // Register first, because SIGHUP would kill a node that is still reading its configuration. Subcommands such as init keep the default action.
     using var hangUps = args is [] or [['-', ..], ..] ? new ReloadSignals() : null;
-    if (ProxyRules.NoProxyOf(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
+    if (ProxyRules.ReadNoProxy(Environment.GetEnvironmentVariable) is { } direct) HttpClient.DefaultProxy = new ProxyRules(HttpClient.DefaultProxy, direct);
     var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
-    if (call.Ended is { } ended) return (int)ended;
+    if (call.ExitCode is { } ended) return (int)ended;
 
     var load = () => NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
     var start = () => NodeConfig.LoadOrFallBack(call.Files, call.Settings, Environment.GetEnvironmentVariables());
@@ -48,11 +48,11 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
 
     if (call.PrintConfig)
     {
-        Console.Write(config.Printed);
+        Console.Write(config.MaskedHocon);
         foreach (var warning in config.Warnings) Console.Error.WriteLine($"dcrond: {warning}");
         return (int)NodeExitCode.Ok;
     }
 
-    if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
+    if (FirstProcess.IsCurrentProcess) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
     return (int)await NodeProcess.RunAsync(config, load, start, hangUps, service);
 }

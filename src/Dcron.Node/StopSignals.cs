@@ -7,7 +7,7 @@ namespace Dcron.Node;
 /// <summary>Handles stop signals for the lifetime of the process, including the moment when a rejoining node has no host.</summary>
 internal sealed class StopSignals : IDisposable
 {
-    private readonly CancellationTokenSource told;
+    private readonly CancellationTokenSource stopSource;
     private readonly PosixSignalRegistration[] registrations;
     private readonly ILogger log;
     private readonly Func<bool> mayRestart;
@@ -16,13 +16,13 @@ internal sealed class StopSignals : IDisposable
     /// <param name="service">Cancelled when Windows stops the service, for which there is no signal.</param>
     public StopSignals(ILogger log, Func<bool> mayRestart, CancellationToken service)
     {
-        (this.log, this.mayRestart, told) = (log, mayRestart, CancellationTokenSource.CreateLinkedTokenSource(service));
-        registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop), PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt)];
-        if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, Restart)];
+        (this.log, this.mayRestart, stopSource) = (log, mayRestart, CancellationTokenSource.CreateLinkedTokenSource(service));
+        registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal), PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt)];
+        if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal)];
     }
 
     /// <summary>Canceled when the process must stop.</summary>
-    public CancellationToken Told => told.Token;
+    public CancellationToken Stopping => stopSource.Token;
 
     /// <summary>The stop came from SIGUSR2, so a new process is about to replace this one.</summary>
     public bool IsRestart { get; private set; }
@@ -30,26 +30,26 @@ internal sealed class StopSignals : IDisposable
     public void Dispose()
     {
         foreach (var registration in registrations) registration.Dispose();
-        told.Dispose();
+        stopSource.Dispose();
     }
 
-    private void Stop(PosixSignalContext signal)
+    private void OnStopSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        told.Cancel();
+        stopSource.Cancel();
     }
 
-    private void Restart(PosixSignalContext signal)
+    private void OnRestartSignal(PosixSignalContext signal)
     {
         signal.Cancel = true;
-        if (told.IsCancellationRequested || !mayRestart()) return;
-        IsRestart = !told.IsCancellationRequested;
-        told.Cancel();
+        if (stopSource.IsCancellationRequested || !mayRestart()) return;
+        IsRestart = !stopSource.IsCancellationRequested;
+        stopSource.Cancel();
     }
 
-    private void Interrupt(PosixSignalContext signal)
+    private void OnInterrupt(PosixSignalContext signal)
     {
-        Stop(signal);
+        OnStopSignal(signal);
         if (Interlocked.Increment(ref interrupts) < 2) return;
         log.Warning("dcrond is exiting immediately: received a second interrupt");
         Environment.Exit((int)NodeExitCode.Interrupted);

@@ -18,8 +18,8 @@ public static class LaunchWarmUp
         var work = new ShellWork { Command = "exit 0" };
         var ledger = new ExecutorLedger();
         ledger.Arm(new ArmedAttempt(id, now, Trigger.Manual, 1, work, null, JobDefinition.DefaultKillGrace, new HistoryPolicy(0, null)));
-        var attempt = ledger.TakeNext(now)!.Value.Attempt;
-        var run = new Run(attempt, node, new OutputBuffer(outputLimit), clock, pid => ProcessIdentity.Of(pid));
+        var attempt = ledger.StartNextDue(now)!.Value.Attempt;
+        var run = new Run(attempt, node, new OutputBuffer(outputLimit), clock, pid => ProcessIdentity.Find(pid));
         return await runners.RunAsync(run, CancellationToken.None);
     }
 }

@@ -70,19 +70,19 @@ public sealed class RunnerSet
         }
         catch (Exception fault)
         {
-            return new(Faulted(run, fault));
+            return new(ToFailure(run, fault));
         }
     }
 
     // Missing connectors are reported as a policy refusal, so that a retry goes to another node.
     private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
-        ? NotAllowed.Reason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
+        ? NotAllowed.FormatReason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
         : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
 
     // Set-up runs on another thread because reading files may block. Most HTTP requests reference no files and skip it.
     private static bool NeedsSetUp(ArmedAttempt attempt) =>
         attempt is not { CopyOutput.IsEmpty: true, Request: null, Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http }
-        || SecretReferences.MayBeIn(http);
+        || SecretReferences.MayContainReference(http);
 
     private static ValueTask<RunEnd> RunPlainAsync(IWorkRunner runner, Run run, CancellationToken stop)
     {
@@ -98,15 +98,15 @@ public sealed class RunnerSet
         var work = await SetUp(run, CheckAndResolve, stop);
         var resolved = run with { Attempt = run.Attempt with { Work = work }, UnresolvedWork = run.Attempt.Work, OutputFiles = files };
         foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
-        var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
+        var forms = SecretForms.Generate(secrets.Values.Concat(LiteralSecrets(work)));
         if (runner is ShellRunner shell) forms = [.. forms, .. shell.InheritedSecrets(run)];
         if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
-        return await MaskedAsync(runner, resolved, Masking.Of(forms, secrets), stop);
+        return await RunMaskedAsync(runner, resolved, Masking.Create(forms, secrets), stop);
 
         WorkSpec CheckAndResolve()
         {
             run.Rules.Allow.CheckWork(run.Attempt);
-            if (!run.Attempt.CopyOutput.IsEmpty) files = OutputFile.AllOf(run.Attempt, run.Rules.Allow);
+            if (!run.Attempt.CopyOutput.IsEmpty) files = OutputFile.AllForAttempt(run.Attempt, run.Rules.Allow);
             if (run.Cron is { MayUseSecrets: false }) return run.Attempt.Work;
             return SecretReferences.Resolve(
                 run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node)));
@@ -118,17 +118,17 @@ public sealed class RunnerSet
         from variable in attempt.Request?.Overrides.SecretInputs ?? []
         let value = (attempt.Work as ShellWork)?.Environment.GetValueOrDefault(variable) ?? ""
         where value.Length > 0
-        select ($"input:{JobInput.NameOf(variable)}", value);
+        select ($"input:{JobInput.ToInputName(variable)}", value);
 
     // Literal passwords in the job or the run's inputs. Viewers must not see them, but a shell or a server may echo them.
     private static IEnumerable<string> LiteralSecrets(WorkSpec work) => work switch
     {
-        ShellWork shell => SecretForms.ValuesIn(shell.Environment),
+        ShellWork shell => SecretForms.GetSensitiveValues(shell.Environment),
         ConnectorWork connector => new[] { "password", "token", "credentials", "nkeySeed" }.Select(connector.Text).OfType<string>(),
         _ => [],
     };
 
-    private static async ValueTask<RunEnd> MaskedAsync(IWorkRunner runner, Run run, Masking masking, CancellationToken stop)
+    private static async ValueTask<RunEnd> RunMaskedAsync(IWorkRunner runner, Run run, Masking masking, CancellationToken stop)
     {
         run.Output.BeginMasking(new SecretMask(masking.Forms));
         var end = await GuardAsync(StartAsync(), run);
@@ -151,13 +151,13 @@ public sealed class RunnerSet
         }
         catch (Exception fault)
         {
-            return Faulted(run, fault);
+            return ToFailure(run, fault);
         }
     }
 
-    private static RunEnd Faulted(Run run, Exception fault) => RunEnd.Failed(fault switch
+    private static RunEnd ToFailure(Run run, Exception fault) => RunEnd.Failed(fault switch
     {
-        NotAllowedException => NotAllowed.Reason(run.Node, fault.Message),
+        NotAllowedException => NotAllowed.FormatReason(run.Node, fault.Message),
         CannotStartException => $"not started: {fault.Message}",
         _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
     });

@@ -3,7 +3,7 @@ namespace Dcron.Storage;
 /// <summary>Guards against running on a newer release's data directory. A release that writes incompatible data first raises the number in the <c>format</c> file. A directory without that file has format 1.</summary>
 public static class DataFolderFormat
 {
-    private const int Known = 1;
+    private const int SupportedFormat = 1;
 
     /// <exception cref="StartException">The directory was written by a newer release.</exception>
     public static void Check(string dataDir)
@@ -11,10 +11,10 @@ public static class DataFolderFormat
         var path = Path.Combine(dataDir, "format");
         try
         {
-            if (!File.Exists(path) || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found) || found <= Known) return;
+            if (!File.Exists(path) || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found) || found <= SupportedFormat) return;
             throw new StartException(
                 NodeExitCode.Store,
-                $"The data directory {dataDir} has format {found}, written by a newer dcrond. This release supports format {Known} and has changed nothing. "
+                $"The data directory {dataDir} has format {found}, written by a newer dcrond. This release supports format {SupportedFormat} and has changed nothing. "
                 + "Run the newer release, or use a different dcron.data-dir.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

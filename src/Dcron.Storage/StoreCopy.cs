@@ -15,7 +15,7 @@ namespace Dcron.Storage;
 /// <summary>Migrates a stopped node from SQLite to its configured store. The marker file next to the SQLite files is the commit point: before it is written the node can start only on SQLite, and afterwards only on the new store.</summary>
 public sealed class StoreCopy(StorageOptions config, TextWriter output)
 {
-    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan EtcdStartupTimeout = TimeSpan.FromMinutes(1);
 
     private readonly SqliteFolder folder = new(config.DataDir);
 
@@ -24,26 +24,26 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
     /// <exception cref="StartException">The migration failed. The message gives the remedy.</exception>
     public async Task RunAsync(CancellationToken cancel)
     {
-        CheckCall();
+        CheckPreconditions();
         try
         {
-            await using var journal = folder.OpenAlone();
+            await using var journal = folder.OpenExclusive();
             var withHistory = HistoryCopy.IsNeeded(config);
             if (withHistory) await HistoryCopy.PrepareAsync(config, cancel);
             await using var etcd = await StartEtcdAsync();
-            if (etcd is not null) await UntilItServesAsync(etcd, cancel);
-            foreach (var warning in await StoreCheck.ReachAsync(config, cancel)) output.WriteLine(warning);
+            if (etcd is not null) await WaitForEtcdAsync(etcd, cancel);
+            foreach (var warning in await StoreCheck.CheckAccessAsync(config, cancel)) output.WriteLine(warning);
 
-            var targets = CopyTarget.Of(config, withHistory);
+            var targets = CopyTarget.ForStorage(config, withHistory);
             if (folder.MovedTo is null)
             {
-                await ClaimAsync(targets, cancel);
+                await ClaimTargetsAsync(targets, cancel);
                 await CopyAsync(journal, withHistory, cancel);
-                folder.NoteMove(targets[0].Where);
+                folder.MarkMigrated(targets[0].Location);
             }
-            else if (folder.MovedTo != targets[0].Where || await targets[0].IsEmptyAsync(cancel))
+            else if (folder.MovedTo != targets[0].Location || await targets[0].IsEmptyAsync(cancel))
             {
-                throw Refused($"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.Moved}.");
+                throw StoreError($"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.MovedMarker}.");
             }
 
             foreach (var target in targets.Reverse()) await target.UnmarkAsync(CancellationToken.None);
@@ -57,9 +57,9 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         }
     }
 
-    private static StartException Refused(string message) => new(NodeExitCode.Store, message);
+    private static StartException StoreError(string message) => new(NodeExitCode.Store, message);
 
-    private void CheckCall()
+    private void CheckPreconditions()
     {
         if (!config.IsScheduler || config.Journal is { IsSqlite: true })
         {
@@ -81,43 +81,43 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
     {
         if (config.Etcd?.Managed is { } managed && !File.Exists(managed.Folder.Members))
         {
-            var grant = StoreSetup.Found();
+            var grant = StoreSetup.CreateInitialGrant();
             await StoreSetup.CheckAsync(config, grant);
             StoreSetup.Write(config, grant);
         }
 
-        return await ManagedEtcd.StartAsync(config, Revocations.Of(config), Logger.None, TimeProvider.System);
+        return await ManagedEtcd.StartAsync(config, Revocations.From(config), Logger.None, TimeProvider.System);
     }
 
-    private async Task UntilItServesAsync(ManagedEtcd etcd, CancellationToken cancel)
+    private async Task WaitForEtcdAsync(ManagedEtcd etcd, CancellationToken cancel)
     {
-        using var patience = new CancellationTokenSource(StartPatience, TimeProvider.System);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancel);
+        using var timeout = new CancellationTokenSource(EtcdStartupTimeout, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
-            await etcd.WhenItServesAsync(() => Task.FromResult(true), either.Token);
+            await etcd.RunWhenAvailableAsync(() => Task.FromResult(true), either.Token);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Refused($"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}.");
+            throw StoreError($"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}.");
         }
     }
 
-    private async Task ClaimAsync(IReadOnlyList<CopyTarget> targets, CancellationToken cancel)
+    private async Task ClaimTargetsAsync(IReadOnlyList<CopyTarget> targets, CancellationToken cancel)
     {
         foreach (var target in targets)
         {
             var mark = await target.ReadMarkAsync(cancel);
             if (mark is null && !await target.IsEmptyAsync(cancel))
-                throw Refused($"{target.Where} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it.");
-            if (mark == Source) output.WriteLine($"An earlier copy to {target.Where} was incomplete; starting over.");
+                throw StoreError($"{target.Location} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it.");
+            if (mark == Source) output.WriteLine($"An earlier copy to {target.Location} was incomplete; starting over.");
         }
 
         foreach (var target in targets)
         {
             await target.MarkAsync(Source, cancel);
             if (await target.ReadMarkAsync(cancel) is var mark && mark != Source)
-                throw Refused($"{target.Where} contains an incomplete copy of {mark}. {target.HowToEmpty}.");
+                throw StoreError($"{target.Location} contains an incomplete copy of {mark}. {target.HowToEmpty}.");
             // The node may have run since an earlier copy, so discard all of that copy's data.
             await target.ClearAsync(cancel);
         }

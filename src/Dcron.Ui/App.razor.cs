@@ -11,5 +11,5 @@ public sealed partial class App
     [CascadingParameter]
     private HttpContext? Http { get; set; }
 
-    protected override void OnInitialized() => viewer = Viewer.Of(Http);
+    protected override void OnInitialized() => viewer = Viewer.FromCookies(Http);
 }

@@ -38,7 +38,7 @@ public static class DcronUi
             .AddScoped<CircuitCaller>()
             .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCaller>())
             .AddScoped<CircuitHandler, OrderedCircuit>()
-            .AddScoped(SharedViews.Of)
+            .AddScoped(SharedViews.ForScope)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Cluster)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Summaries)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
@@ -61,7 +61,7 @@ public static class DcronUi
 
     public static WebApplication MapDcronUi(this WebApplication app)
     {
-        app.Use(CircuitCaller.CarryAsync);
+        app.Use(CircuitCaller.AttachCallerAsync);
         app.UseAntiforgery();
         app.Use((http, next) =>
         {
@@ -69,11 +69,11 @@ public static class DcronUi
             if (http.GetEndpoint()?.Metadata.GetMetadata<StaticAssetDescriptor>() is not null) http.Response.Headers.CacheControl = default;
             return next(http);
         });
-        app.MapStaticAssets().Open().ExcludeFromDescription();
+        app.MapStaticAssets().WithoutAuthentication().ExcludeFromDescription();
         // The Routes component checks any further rights that a page requires.
         app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription().Add(endpoint =>
         {
-            if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any()) endpoint.Metadata.Add(new LeadsToSignIn());
+            if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any()) endpoint.Metadata.Add(new RedirectsToSignIn());
         });
         SignInRoutes.Map(app);
         return app;

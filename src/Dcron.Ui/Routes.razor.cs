@@ -14,8 +14,8 @@ namespace Dcron.Ui;
 /// <summary>Routes to a page if the caller has the required right and a valid session. Navigation within a circuit makes no HTTP request, so this is the only place that can authorize it.</summary>
 public sealed partial class Routes : IDisposable
 {
-    private CancellationTokenRegistration watching;
-    private bool hasEnded;
+    private CancellationTokenRegistration sessionEndRegistration;
+    private bool hasSessionEnded;
 
     [Inject]
     private CircuitCaller Circuit { get; set; } = null!;
@@ -29,17 +29,17 @@ public sealed partial class Routes : IDisposable
     [Parameter, EditorRequired]
     public Viewer Viewer { get; set; } = Viewer.Unknown;
 
-    private Viewer Named => CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name } ? Viewer with { Name = name } : Viewer;
+    private Viewer ViewerWithCallerName => CallerContext.Caller is { Kind: not CallerKind.Anonymous, Name: var name } ? Viewer with { Name = name } : Viewer;
 
     // Not in OnAfterRender, which waits for an acknowledgement that the browser might never send.
     protected override void OnInitialized()
     {
         if (!RendererInfo.IsInteractive) return;
-        Circuit.Replaced = () => _ = InvokeAsync(EndAsync);
-        watching = CallerContext.Ended.Register(() => _ = Task.Run(() => InvokeAsync(EndAsync), CancellationToken.None));
+        Circuit.CallerChanged = () => _ = InvokeAsync(EndSessionAsync);
+        sessionEndRegistration = CallerContext.CredentialsExpired.Register(() => _ = Task.Run(() => InvokeAsync(EndSessionAsync), CancellationToken.None));
     }
 
-    private RouteData Allowed(RouteData route)
+    private RouteData AuthorizeRoute(RouteData route)
     {
         var page = route.PageType;
         var right = page.GetCustomAttribute<NeedsAttribute>()?.Right ?? throw new InvalidOperationException($"{page.Name} names no right.");
@@ -55,16 +55,16 @@ public sealed partial class Routes : IDisposable
     }
 
     // Notifies the browser first, so that it can save drafts. All components and their subscriptions end regardless of its response.
-    private async Task EndAsync()
+    private async Task EndSessionAsync()
     {
-        var told = TellAsync();
-        hasEnded = true;
+        var told = NotifyBrowserAsync();
+        hasSessionEnded = true;
         StateHasChanged();
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
         // Fails if the browser is disconnected.
-        async Task TellAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);
+        async Task NotifyBrowserAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);
     }
 
-    public void Dispose() => watching.Dispose();
+    public void Dispose() => sessionEndRegistration.Dispose();
 }

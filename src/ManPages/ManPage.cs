@@ -25,7 +25,7 @@ internal sealed class ManPage(string program, int section, string summary, Func<
             .B {program}
             [COMMAND] [OPTIONS]
             .SH DESCRIPTION
-            {Roff(root.Description)}
+            {EscapeRoff(root.Description)}
             .SH OPTIONS
             """);
         WriteParameters(page, root);
@@ -40,23 +40,23 @@ internal sealed class ManPage(string program, int section, string summary, Func<
         foreach (var command in parent.Subcommands.Where(command => !command.Hidden))
         {
             string[] call = [path, command.Name, .. command.Arguments.Select(Usage)];
-            page.WriteLine($".SS {Roff(string.Join(' ', call))}\n{Roff(command.Description)}");
+            page.WriteLine($".SS {EscapeRoff(string.Join(' ', call))}\n{EscapeRoff(command.Description)}");
             WriteParameters(page, command);
-            if (exampleOf(command) is { } example) page.WriteLine($".TP\nExample:\n{Roff(example)}");
+            if (exampleOf(command) is { } example) page.WriteLine($".TP\nExample:\n{EscapeRoff(example)}");
             WriteCommands(page, command, $"{path} {command.Name}");
         }
     }
 
     private static void WriteParameters(TextWriter page, Command command)
     {
-        foreach (var argument in command.Arguments) page.WriteLine($".TP\n.I {Roff(argument.Name)}\n{Roff(argument.Description)}");
+        foreach (var argument in command.Arguments) page.WriteLine($".TP\n.I {EscapeRoff(argument.Name)}\n{EscapeRoff(argument.Description)}");
         foreach (var option in command.Options.Where(option => !option.Hidden))
         {
             var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Append(option.Name));
             var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
-            var value = isSwitch ? "" : $" \\fI{Roff(option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant())}\\fR";
+            var value = isSwitch ? "" : $" \\fI{EscapeRoff(option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant())}\\fR";
             var otherwise = !isSwitch && option.HasDefaultValue && $"{option.GetDefaultValue()}" is { Length: > 0 } text ? $" Default: {text}" : "";
-            page.WriteLine($".TP\n\\fB{Roff(names)}\\fR{value}\n{Roff(option.Description + otherwise)}");
+            page.WriteLine($".TP\n\\fB{EscapeRoff(names)}\\fR{value}\n{EscapeRoff(option.Description + otherwise)}");
         }
     }
 
@@ -67,6 +67,6 @@ internal sealed class ManPage(string program, int section, string summary, Func<
     }
 
     // Escapes text for roff, so that copied commands work in a shell and no line is parsed as a roff request.
-    private static string Roff(string? text) => new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
+    private static string EscapeRoff(string? text) => new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
         .Replace(@"\", @"\e").Replace("-", @"\-").Replace("'", @"\(aq").Replace("\"", @"\(dq").Replace("\n.", "\n\\&.").ToString()[1..];
 }

@@ -28,11 +28,11 @@ public sealed class AlertsApiSpec : ApiSpec
     [InlineData("test", 1, "broken: HTTP 503")]
     [InlineData("test slak", 1, "Unknown channel 'slak'. Configured channels: webhook, broken")]
     [InlineData("test --job nothing", 1, "nothing")]
-    public async Task The_CLI_shows_alerts_and_tests_channels(string call, int exitCode, string says)
+    public async Task The_CLI_shows_alerts_and_tests_channels(string call, int exitCode, string expectedText)
     {
-        var run = await CliRun.OfAsync(["alert", .. call.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
+        var run = await CliRun.RunAsync(["alert", .. call.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
 
-        Assert.Contains(says, run.Out + run.Error);
+        Assert.Contains(expectedText, run.Out + run.Error);
         Assert.Equal(exitCode, run.ExitCode);
     }
 
@@ -40,7 +40,7 @@ public sealed class AlertsApiSpec : ApiSpec
     public async Task Hides_other_teams_jobs_from_a_caller_with_a_label_scope()
     {
         using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
-        access.Enter(new Caller(CallerKind.Person, "web", Role.Viewer, [new("team", "web")]), "127.0.0.1", "ui");
+        access.SetCaller(new Caller(CallerKind.Person, "web", Role.Viewer, [new("team", "web")]), "127.0.0.1", "ui");
 
         var shown = await new AlertService(access, new FakeAlerts(), TimeProvider.System).ShowAsync(null, null, 10, default);
 
@@ -52,7 +52,7 @@ public sealed class AlertsApiSpec : ApiSpec
     public async Task A_caller_with_a_label_scope_silences_and_acknowledges_only_their_own_jobs()
     {
         using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
-        access.Enter(new Caller(CallerKind.Person, "web", Role.Operator, [new("team", "web")]), "127.0.0.1", "ui");
+        access.SetCaller(new Caller(CallerKind.Person, "web", Role.Operator, [new("team", "web")]), "127.0.0.1", "ui");
         var alerts = new FakeAlerts();
         foreach (var team in new[] { "web", "db" })
             await Host.SendAsync(HttpMethod.Put, $"/api/jobs/{team}-job", $$"""{"labels": {"team": "{{team}}"}, {{Backup[1..]}}""");

@@ -11,7 +11,7 @@ namespace Dcron.Api.Tests;
 public sealed class ApiFuzzSpec : ApiSpec
 {
     private const int Requests = 10_000;
-    private const int Warm = 2_000;
+    private const int WarmUpRequests = 2_000;
     private const long MaxGrowth = 32 << 20;
 
     private static readonly Gen<string> Words = Gen.OneOf(
@@ -20,13 +20,13 @@ public sealed class ApiFuzzSpec : ApiSpec
         Gen.String);
 
     private static readonly Gen<string> Junk = Gen.OneOf(
-        Nested(3),
-        Gen.Select(Nested(3), Gen.Int[0, 40], (v, cut) => v.Length > cut ? v[..cut] : v),
+        NestedJson(3),
+        Gen.Select(NestedJson(3), Gen.Int[0, 40], (v, cut) => v.Length > cut ? v[..cut] : v),
         Gen.Select(Gen.Int[1, 5000], Gen.Bool, (depth, arrays) => arrays ? new string('[', depth) : string.Concat(Enumerable.Repeat("{\"a\":", depth))),
         Gen.Int[0, 100].Select(size => size == 0 ? $"{{\"description\": \"{new string('x', 1_100_000)}\"}}" : $"[{string.Join(',', Enumerable.Repeat("{}", size))}]"),
         Gen.String);
 
-    private static readonly Gen<string> Types = Gen.Frequency((12, Gen.Const("")), (1, Gen.OneOf("text/plain", "application/json; charset=utf-16", "application/x-ndjson", "application/xml", "text/calendar")));
+    private static readonly Gen<string> ContentTypes = Gen.Frequency((12, Gen.Const("")), (1, Gen.OneOf("text/plain", "application/json; charset=utf-16", "application/x-ndjson", "application/xml", "text/calendar")));
 
     private static readonly Gen<(string Name, string Value)[]> Headers = Gen.Select(
         Gen.OneOf("If-Match", "If-None-Match", "Idempotency-Key", "Last-Event-ID", "Content-Encoding", "Accept", "Accept-Encoding", "Range", "X-Forwarded-Host", "X-HTTP-Method-Override", "Expect", "Cookie"),
@@ -37,18 +37,18 @@ public sealed class ApiFuzzSpec : ApiSpec
     public async Task No_request_causes_an_internal_error_or_leaks_memory()
     {
         var gen = Gen.OneOf(Host.Contract.Operations.Select(RequestsTo).Append(Gen.Select(Words, Words, (a, b) => new Request("GET", $"/api/{Escaped(a)}/{Escaped(b)}", "", null, []))).ToArray());
-        await SendAsync(gen, Warm);
-        var before = Retained();
-        await SendAsync(gen, Requests - Warm);
+        await SendAsync(gen, WarmUpRequests);
+        var before = MeasureRetainedBytes();
+        await SendAsync(gen, Requests - WarmUpRequests);
 
-        var grown = Retained() - before;
-        Assert.True(grown < MaxGrowth, $"{Requests - Warm} requests left {grown >> 10} KiB behind.");
+        var grown = MeasureRetainedBytes() - before;
+        Assert.True(grown < MaxGrowth, $"{Requests - WarmUpRequests} requests left {grown >> 10} KiB behind.");
     }
 
     private async Task SendAsync(Gen<Request> gen, int count) => await gen.Seeded().SampleAsync(
         async request =>
         {
-            if (Client.Commands.Count > 100) ApiWorld.Fill(Client);
+            if (Client.Commands.Count > 100) ApiWorld.Reset(Client);
             var content = request.Body is null || request.Method == "GET" ? null : ApiHost.Json(Encoding.UTF8.GetBytes(request.Body), request.Type);
             try
             {
@@ -70,18 +70,18 @@ public sealed class ApiFuzzSpec : ApiSpec
 
     private Gen<Request> RequestsTo(ApiOperation operation)
     {
-        var examples = ApiExample.Of(operation).ToList();
+        var examples = ApiExample.ForOperation(operation).ToList();
         var schema = operation.Bodies.Select(b => b.Value!["schema"]!["$ref"]).FirstOrDefault(r => r is not null);
-        var bodies = schema is null ? Junk : Gen.Frequency((3, new SchemaValues(Host.Contract.Document).Any(operation.Bodies.First().Value!["schema"]!.AsObject())), (1, Junk));
+        var bodies = schema is null ? Junk : Gen.Frequency((3, new SchemaValues(Host.Contract.Document).GenerateValues(operation.Bodies.First().Value!["schema"]!.AsObject())), (1, Junk));
         var type = operation.Bodies.Select(b => b.Key).FirstOrDefault("application/json");
         var names = operation.Parameters.Where(p => (string?)p["in"] == "query").Select(p => (string)p["name"]!).Append("x").ToArray();
         var query = Gen.Select(Gen.OneOf(names), Words, (name, value) => $"{name}={Escaped(value)}").Array[0, 3].Select(parts => parts.Length == 0 ? "" : "?" + string.Join('&', parts));
         var path = Gen.Select(Gen.Int[0, 2], Words, (dice, word) =>
-            dice > 0 ? ApiExample.PathOf(operation) : System.Text.RegularExpressions.Regex.Replace(operation.Path, @"\{\w+}", _ => Escaped(word), System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
-        return Gen.Select(path, query, bodies.Null(), Types, Headers, (p, q, body, other, headers) => new Request(operation.Method, p + q, other.Length > 0 ? other : type, body, headers));
+            dice > 0 ? ApiExample.GetExamplePath(operation) : System.Text.RegularExpressions.Regex.Replace(operation.Path, @"\{\w+}", _ => Escaped(word), System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
+        return Gen.Select(path, query, bodies.Null(), ContentTypes, Headers, (p, q, body, other, headers) => new Request(operation.Method, p + q, other.Length > 0 ? other : type, body, headers));
     }
 
-    private static long Retained()
+    private static long MeasureRetainedBytes()
     {
         GC.Collect();
         GC.WaitForPendingFinalizers();
@@ -90,19 +90,19 @@ public sealed class ApiFuzzSpec : ApiSpec
 
     private static string Escaped(string text) => Uri.EscapeDataString(text);
 
-    private static Gen<string> Nested(int depth)
+    private static Gen<string> NestedJson(int depth)
     {
         var scalars = Gen.OneOf(Words.Select(w => JsonSerializer.Serialize(w)), Gen.OneOf("null", "true", "-1", "1e400", "99999999999999999999", "0.5", "\"\\ud800\"", "\"\\u0000\""));
         if (depth == 0) return scalars;
-        var inner = Nested(depth - 1);
+        var inner = NestedJson(depth - 1);
         var member = Gen.Select(Words, inner, (name, value) => $"{JsonSerializer.Serialize(name)}: {value}");
         return Gen.OneOf(scalars, inner.Array[0, 3].Select(items => $"[{string.Join(", ", items)}]"), member.Array[0, 5].Select(members => $"{{{string.Join(", ", members)}}}"));
     }
 
     private sealed record Request(string Method, string Target, string Type, string? Body, (string Name, string Value)[] Headers)
     {
-        public override string ToString() => $"{Method} {Shown(Target)} [{string.Join(", ", Headers)}] {Type} {Shown(Body ?? "")}";
+        public override string ToString() => $"{Method} {Truncate(Target)} [{string.Join(", ", Headers)}] {Type} {Truncate(Body ?? "")}";
 
-        private static string Shown(string text) => text.Length > 500 ? text[..500] + "..." : text;
+        private static string Truncate(string text) => text.Length > 500 ? text[..500] + "..." : text;
     }
 }

@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests;
 public sealed class ApiServerSpec
 {
     // Parallel tests use the same server pool and may add a few servers to it.
-    private const int Max = 20;
+    private const int MaxServers = 20;
 
     [Fact]
     public async Task Tests_reuse_a_few_servers_without_sharing_state()
@@ -21,6 +21,6 @@ public sealed class ApiServerSpec
             Assert.Single(host.Client.Commands.OfType<JobCommand.Put>());
         }
 
-        Assert.InRange(addresses.Count, 1, Max);
+        Assert.InRange(addresses.Count, 1, MaxServers);
     }
 }

@@ -8,14 +8,14 @@ namespace Dcron.Api.Tests;
 public sealed class BackfillApiSpec : ApiSpec
 {
     private const string Path = "/api/jobs/backup/backfill";
-    private const string Range = """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":3}""";
+    private const string RangeBody = """{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":3}""";
 
     [Fact]
     public async Task Starts_a_backfill_of_the_missing_due_times()
     {
-        await PlanAsync(2);
+        await ArrangePlanAsync(2);
 
-        var answer = await Host.SendAsync(HttpMethod.Post, Path, Range);
+        var answer = await Host.SendAsync(HttpMethod.Post, Path, RangeBody);
 
         Assert.Equal(202, answer.Status);
         Assert.Equal(("running", 2, 5), (answer.Json.GetProperty("state").GetString(), answer.Json.GetProperty("left").GetInt32(), answer.Json.GetProperty("executed").GetInt32()));
@@ -27,9 +27,9 @@ public sealed class BackfillApiSpec : ApiSpec
     [Fact]
     public async Task A_dry_run_lists_the_due_times_and_changes_nothing()
     {
-        await PlanAsync(1);
+        await ArrangePlanAsync(1);
 
-        var answer = await Host.SendAsync(HttpMethod.Post, Path, Range.Replace("}", ",\"dryRun\":true}"));
+        var answer = await Host.SendAsync(HttpMethod.Post, Path, RangeBody.Replace("}", ",\"dryRun\":true}"));
 
         Assert.Equal("""{"dryRun":true,"due":["2026-11-24T07:00:00Z"],"executed":5,"unknown":6,"pending":7}""", answer.Json.GetRawText());
         Assert.DoesNotContain(Client.Commands, c => c is JobCommand.Backfill);
@@ -38,9 +38,9 @@ public sealed class BackfillApiSpec : ApiSpec
     [Fact]
     public async Task A_dry_run_with_nothing_missing_succeeds()
     {
-        await PlanAsync(0);
+        await ArrangePlanAsync(0);
 
-        var answer = await Host.SendAsync(HttpMethod.Post, Path, Range.Replace("}", ",\"dryRun\":true}"));
+        var answer = await Host.SendAsync(HttpMethod.Post, Path, RangeBody.Replace("}", ",\"dryRun\":true}"));
 
         Assert.Equal((200, 0), (answer.Status, answer.Json.GetProperty("due").GetArrayLength()));
     }
@@ -48,9 +48,9 @@ public sealed class BackfillApiSpec : ApiSpec
     [Fact]
     public async Task Shows_and_cancels_a_backfill()
     {
-        await PlanAsync(2);
+        await ArrangePlanAsync(2);
         (await Host.GetAsync(Path)).AssertProblem(404, "backfill-not-found");
-        await Host.SendAsync(HttpMethod.Post, Path, Range);
+        await Host.SendAsync(HttpMethod.Post, Path, RangeBody);
 
         Assert.Equal("running", (await Host.GetAsync(Path)).Json.GetProperty("state").GetString());
         var json = (await Host.SendAsync(HttpMethod.Delete, Path)).Json;
@@ -60,9 +60,9 @@ public sealed class BackfillApiSpec : ApiSpec
     [Fact]
     public async Task Rejects_too_many_due_times_and_suggests_an_end_time()
     {
-        await PlanAsync(Backfill.MaxDueTimes + 1);
+        await ArrangePlanAsync(Backfill.MaxDueTimes + 1);
 
-        var text = (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(400, "invalid-document");
+        var text = (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(400, "invalid-document");
 
         Assert.Contains("1001", text);
         Assert.Contains(FakeClient.Now.AddSeconds(999).ToString("yyyy-MM-dd'T'HH:mm:ss'Z'"), text);
@@ -71,9 +71,9 @@ public sealed class BackfillApiSpec : ApiSpec
     [Fact]
     public async Task Explains_why_there_is_nothing_to_backfill()
     {
-        await PlanAsync(0);
+        await ArrangePlanAsync(0);
 
-        Assert.Contains("5 already ran", (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(409, "refused"));
+        Assert.Contains("5 already ran", (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused"));
     }
 
     [Theory]
@@ -83,7 +83,7 @@ public sealed class BackfillApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", $$$"""{"schedule":"{{{schedule}}}","work":{"kind":"noop"}}""");
 
-        Assert.Contains("no due times of its own", (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(409, "refused"));
+        Assert.Contains("no due times of its own", (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(409, "refused"));
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class BackfillApiSpec : ApiSpec
     [InlineData("""{"from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","dryrun":true}""", "did you mean 'dryRun'?")]
     public async Task Names_the_invalid_field_of_a_request(string body, string problem)
     {
-        await PlanAsync(1);
+        await ArrangePlanAsync(1);
 
         Assert.Contains(problem, (await Host.SendAsync(HttpMethod.Post, Path, body)).AssertProblem(400, "invalid-document"));
     }
@@ -103,14 +103,14 @@ public sealed class BackfillApiSpec : ApiSpec
     public async Task Returns_404_for_an_unknown_job()
     {
         (await Host.GetAsync(Path)).AssertProblem(404, "job-not-found");
-        (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(404, "job-not-found");
+        (await Host.SendAsync(HttpMethod.Post, Path, RangeBody)).AssertProblem(404, "job-not-found");
         (await Host.SendAsync(HttpMethod.Delete, Path)).AssertProblem(404, "job-not-found");
     }
 
-    private async Task PlanAsync(int missing)
+    private async Task ArrangePlanAsync(int missing)
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.Keep((await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with { Revision = 4, Cursor = FakeClient.Now.AddHours(1) });
+        Client.SetJob((await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with { Revision = 4, Cursor = FakeClient.Now.AddHours(1) });
         Client.Plan = new BackfillPlan(4, [.. Enumerable.Range(0, missing).Select(i => FakeClient.Now.AddSeconds(i))], 5, 6, 7);
     }
 }

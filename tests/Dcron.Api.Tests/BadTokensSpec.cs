@@ -18,16 +18,16 @@ public sealed class BadTokensSpec : IAsyncLifetime
 {
     private static readonly string[] Paths = ["/api/jobs", "/v1/jobs"];
 
-    private readonly Token good = Token.New("api", fingerprint: null);
+    private readonly Token validToken = Token.New("api", fingerprint: null);
     private ApiHost host = null!;
 
-    private FakeTokens Keeper => host.Client.Tokens;
+    private FakeTokens Tokens => host.Client.Tokens;
 
     public async ValueTask InitializeAsync()
     {
-        host = await ApiHost.OverAsync(new FakeClient { Access = new AccessSettings(Required: true) });
-        var wish = new TokenRequest("ci", Role.Viewer, [], TimeSpan.FromHours(1));
-        await Keeper.SendAsync(new TokenCommand.Create(Caller.Anybody, good.Id, good.Hash, wish), default);
+        host = await ApiHost.StartWithClientAsync(new FakeClient { Access = new AccessSettings(Required: true) });
+        var request = new TokenRequest("ci", Role.Viewer, [], TimeSpan.FromHours(1));
+        await Tokens.SendAsync(new TokenCommand.Create(Caller.Anonymous, validToken.Id, validToken.Hash, request), default);
     }
 
     public ValueTask DisposeAsync() => host.DisposeAsync();
@@ -47,20 +47,20 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
     public async Task Explains_why_a_token_is_rejected(string how, int status, string said)
     {
-        if (how == "expired") Keeper.Clock.Advance(TimeSpan.FromDays(1));
-        if (how == "revoked") await Keeper.SendAsync(new TokenCommand.Revoke(Caller.Anybody, "ci"), default);
+        if (how == "expired") Tokens.Clock.Advance(TimeSpan.FromDays(1));
+        if (how == "revoked") await Tokens.SendAsync(new TokenCommand.Revoke(Caller.Anonymous, "ci"), default);
         var text = how switch
         {
             "empty" => "",
             "password" => "hunter2",
-            "cut" => good.Text[..^9],
-            "mistyped" => good.Text.Replace(good.Id, "000000000000"),
+            "cut" => validToken.Text[..^9],
+            "mistyped" => validToken.Text.Replace(validToken.Id, "000000000000"),
             "foreign" => Token.New("api", null).Text,
-            "guessed" => (Token.New("api", null) with { Id = good.Id }).Text,
-            "hash" => (good with { Secret = good.Hash[..32] }).Text,
-            "other kind" => (good with { Kind = "web" }).Text,
+            "guessed" => (Token.New("api", null) with { Id = validToken.Id }).Text,
+            "hash" => (validToken with { Secret = validToken.Hash[..32] }).Text,
+            "other kind" => (validToken with { Kind = "web" }).Text,
             "invitation" => Token.New(Token.Join, null).Text,
-            _ => good.Text,
+            _ => validToken.Text,
         };
 
         foreach (var path in Paths)
@@ -71,7 +71,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
                 Assert.Equal((status, status == 401 ? "Bearer realm=\"dcron\"" : ""), (answer.Status, answer.Headers.WwwAuthenticate.ToString()));
                 // DkronWordingSpec pins the texts of /v1.
                 if (status == 200 || path == "/api/jobs") Assert.Contains(said, answer.Text);
-                Assert.DoesNotContain(good.Secret, answer.Text);
+                Assert.DoesNotContain(validToken.Secret, answer.Text);
             }
         }
     }
@@ -84,7 +84,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
     public async Task Ignores_an_Authorization_header_that_holds_no_Dcron_token(string authorization)
     {
         Assert.Equal(401, (await GetAsync("/v1/jobs", ("Authorization", authorization))).Status);
-        Assert.Equal(200, (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", good.Text))).Status);
+        Assert.Equal(200, (await GetAsync("/v1/jobs", ("Authorization", authorization), ("X-Dkron-Token", validToken.Text))).Status);
     }
 
     [Theory]
@@ -103,54 +103,54 @@ public sealed class BadTokensSpec : IAsyncLifetime
         var refused = await GetAsync("/api/jobs", guess, ("X-Forwarded-For", "192.0.2.7"));
 
         refused.AssertProblem(429, "too-many-attempts");
-        Assert.Equal((TimeSpan.FromMinutes(1), 10), (refused.Headers.RetryAfter?.Delta, Keeper.Refreshes));
-        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(good.Text))).Status);
-        Keeper.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Equal((TimeSpan.FromMinutes(1), 10), (refused.Headers.RetryAfter?.Delta, Tokens.Refreshes));
+        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(validToken.Text))).Status);
+        Tokens.Clock.Advance(TimeSpan.FromMinutes(1));
         Assert.Equal(401, (await GetAsync("/api/jobs", guess)).Status);
     }
 
     [Fact]
     public async Task Uses_cached_tokens_for_ten_minutes_without_a_scheduler()
     {
-        Keeper.IsAway = true;
-        Keeper.Clock.Advance(TokenCopy.GoodFor - TimeSpan.FromSeconds(1));
-        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(good.Text))).Status);
+        Tokens.IsUnavailable = true;
+        Tokens.Clock.Advance(TokenCopy.MaxAge - TimeSpan.FromSeconds(1));
+        Assert.Equal(200, (await GetAsync("/api/jobs", Bearer(validToken.Text))).Status);
 
-        Keeper.Clock.Advance(TimeSpan.FromSeconds(1));
+        Tokens.Clock.Advance(TimeSpan.FromSeconds(1));
 
-        (await GetAsync("/api/jobs", Bearer(good.Text))).AssertProblem(503, "scheduler-unavailable");
+        (await GetAsync("/api/jobs", Bearer(validToken.Text))).AssertProblem(503, "scheduler-unavailable");
     }
 
     [Fact]
     public async Task Ends_a_web_UI_session_when_its_token_expires()
     {
-        using var access = new CallerContext(host.Client.Access, Keeper.Copy, Keeper.Clock);
-        access.Enter(Keeper.Copy.Book.Find(good.Id)!.Caller, "127.0.0.1", "ui");
-        Keeper.Clock.Advance(TimeSpan.FromMinutes(59));
-        await Keeper.RefreshAsync(default);
-        Assert.False(access.Ended.IsCancellationRequested);
+        using var access = new CallerContext(host.Client.Access, Tokens.Copy, Tokens.Clock);
+        access.SetCaller(Tokens.Copy.Tokens.Find(validToken.Id)!.Caller, "127.0.0.1", "ui");
+        Tokens.Clock.Advance(TimeSpan.FromMinutes(59));
+        await Tokens.RefreshAsync(default);
+        Assert.False(access.CredentialsExpired.IsCancellationRequested);
 
-        Keeper.Clock.Advance(TimeSpan.FromMinutes(1));
+        Tokens.Clock.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.True(access.Ended.IsCancellationRequested);
-        Assert.True(Assert.Throws<RefusalException>(() => access.Demand(Right.See)).SignedOut);
+        Assert.True(access.CredentialsExpired.IsCancellationRequested);
+        Assert.True(Assert.Throws<RefusalException>(() => access.Demand(Right.See)).IsUnauthenticated);
     }
 
     [Fact]
     public async Task Shows_health_details_only_to_authenticated_callers()
     {
         Assert.DoesNotContain("is the active scheduler", (await GetAsync("/health/ready")).Text);
-        Assert.Contains("is the active scheduler", (await GetAsync("/health/ready", Bearer(good.Text))).Text);
+        Assert.Contains("is the active scheduler", (await GetAsync("/health/ready", Bearer(validToken.Text))).Text);
     }
 
     [Fact]
     public async Task Rejects_a_route_that_declares_no_permission()
     {
         await using var scope = host.Services.CreateAsyncScope();
-        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {good.Text}" } } };
+        var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {validToken.Text}" } } };
         http.SetEndpoint(new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/new"), 0, null, null));
 
-        var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AdmitAsync(http, _ => Task.CompletedTask));
+        var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AuthorizeAsync(http, _ => Task.CompletedTask));
 
         Assert.Contains("declares no permission", refused.Message);
     }
@@ -159,7 +159,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
 
     private static (string, string) Basic(string token) => ("Authorization", "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes($"ada:{token}")));
 
-    private Task<Answer> GetAsync(string path, params (string Name, string Value)[] headers) => host.SendAsync(HttpMethod.Get, path, content: null, request =>
+    private Task<BufferedResponse> GetAsync(string path, params (string Name, string Value)[] headers) => host.SendAsync(HttpMethod.Get, path, content: null, request =>
     {
         foreach (var (name, value) in headers) request.Headers.TryAddWithoutValidation(name, value);
     });

@@ -69,7 +69,7 @@ public sealed class BrowserGuardSpec : ApiSpec
         foreign.AssertProblem(403, "cross-origin");
     }
 
-    private Task<Answer> GetAsync(string host, string? origin = null) => Host.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
+    private Task<BufferedResponse> GetAsync(string host, string? origin = null) => Host.SendAsync(HttpMethod.Get, "/api/nodes", content: null, request =>
     {
         request.Headers.Host = host;
         if (origin is not null) request.Headers.TryAddWithoutValidation("Origin", origin);

@@ -9,16 +9,16 @@ namespace Dcron.Api.Tests;
 public sealed class CalendarsApiSpec : ApiSpec
 {
     private const string Holidays = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sun"], "windows": [{"start": "0 22 * * FRI", "duration": "8h"}]}""";
-    private const string Shown = """{"name":"holidays","dates":["01-01","2026-12-25"],"weekly":["sun"],"windows":[{"start":"0 22 * * FRI","duration":"8h"}]""";
+    private const string ExpectedJsonPrefix = """{"name":"holidays","dates":["01-01","2026-12-25"],"weekly":["sun"],"windows":[{"start":"0 22 * * FRI","duration":"8h"}]""";
 
     [Fact]
     public async Task Creates_shows_lists_and_deletes_a_calendar()
     {
         var put = await PutAsync("holidays", Holidays);
-        Assert.Equal((201, Shown + ",\"change\":\"created\"}", "/api/calendars/holidays"), (put.Status, put.Text, put.Headers.Location!.ToString()));
+        Assert.Equal((201, ExpectedJsonPrefix + ",\"change\":\"created\"}", "/api/calendars/holidays"), (put.Status, put.Text, put.Headers.Location!.ToString()));
         Assert.Equal("none", (await PutAsync("holidays", Holidays)).Json.GetProperty("change").GetString());
 
-        Assert.Equal(Shown + "}", (await Host.GetAsync("/api/calendars/holidays")).Text);
+        Assert.Equal(ExpectedJsonPrefix + "}", (await Host.GetAsync("/api/calendars/holidays")).Text);
         Assert.Equal(
             """{"items":[{"name":"holidays","description":"","timezone":null,"dates":1,"yearly":1,"weekly":["sun"],"windows":1,"blackout":false}],"next":null}""",
             (await Host.GetAsync("/api/calendars")).Text);
@@ -144,7 +144,7 @@ public sealed class CalendarsApiSpec : ApiSpec
         var calendar = new CalendarDefinition { Name = CalendarId.Of("c"), Weekly = [DayOfWeek.Wednesday] };
         await Host.PutJobAsync("a", """{"schedule": "@daily", "work": {"kind": "noop"}, "calendars": ["c"], "jitter": "5m"}""");
         var view = (await Client.FindJobAsync(JobId.Of("a"), default))!;
-        Client.Keep(view with { Definition = view.Definition.Bind(CalendarCatalogue.Of(1, [calendar])) });
+        Client.SetJob(view with { Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(1, [calendar])) });
 
         var items = (await Host.GetAsync("/api/jobs/a/next?count=2")).Json.GetProperty("items");
 
@@ -153,13 +153,13 @@ public sealed class CalendarsApiSpec : ApiSpec
         Assert.InRange(items[1].GetProperty("startAt").GetDateTimeOffset(), DateTimeOffset.Parse("2026-11-26T00:00:00Z"), DateTimeOffset.Parse("2026-11-26T00:04:59Z"));
         (await Host.GetAsync("/api/jobs/b/next")).AssertProblem(404, "job-not-found");
 
-        Client.Keep(view with { CooldownUntil = DateTimeOffset.Parse("2026-11-25T12:00:00Z") });
+        Client.SetJob(view with { CooldownUntil = DateTimeOffset.Parse("2026-11-25T12:00:00Z") });
         items = (await Host.GetAsync("/api/jobs/a/next?count=2")).Json.GetProperty("items");
         Assert.Equal(["cooldown until 2026-11-25T12:00:00Z", null], items.EnumerateArray().Select(item => item.GetProperty("excluded").GetString()));
     }
 
-    private Task<Answer> PutAsync(string name, string json) => Host.SendAsync(HttpMethod.Put, "/api/calendars/" + name, json);
+    private Task<BufferedResponse> PutAsync(string name, string json) => Host.SendAsync(HttpMethod.Put, "/api/calendars/" + name, json);
 
-    private Task<Answer> ImportAsync(string name, string file, string query = "") =>
+    private Task<BufferedResponse> ImportAsync(string name, string file, string query = "") =>
         Host.SendAsync(HttpMethod.Post, $"/api/calendars/{name}:import{query}", ApiHost.Json(Encoding.UTF8.GetBytes(file), "text/calendar; charset=utf-8"));
 }

@@ -26,21 +26,21 @@ public sealed class ChannelsApiSpec : ApiSpec
              "jobs": ["pay*", "b"], "labels": ["a=b"], "exceptLabels": ["c=d"], "owners": ["ada"], "kinds": ["failed"], "quietHours": "22:00-07:00",
              "group": false, "maxSize": "2kB"}
             """);
-        using var loading = new Loading().Config("single.conf").WithFile("a.conf", Defaults + $$$"""
+        using var loading = new TestConfigLoader().WithConfig("single.conf").WithFile("a.conf", Defaults + $$$"""
             dcron.alerts.channels.a { type = http, url = "{{{Url}}}", headers = ["Content-Type: hush"], secret = hush, method = PUT
               max-size = 2kB, jobs = ["pay*", b], labels = ["a=b"], except-labels = ["c=d"], owners = [ada], kinds = [failed], quiet-hours = "22:00-07:00"
               group = off, body = "hush\n{{ .Title }}" }
             """);
 
-        Assert.Equal(Meaning(loading.Load().Alerts), Meaning(Effective));
+        Assert.Equal(DescribeChannel(loading.Load().Alerts), DescribeChannel(Effective));
         Assert.Equal((7, TimeSpan.FromHours(2)), (Effective.Policy.Find("a")!.PerHour, Effective.Policy.Find("a")!.Repeat));
 
-        static string Meaning(AlertSettings all)
+        static string DescribeChannel(AlertSettings all)
         {
             var route = all.Policy.Find("a")!;
             var to = all.Targets["a"];
-            return $"{route.Describe()} {route.Groups} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
-                + $"{to.Headers.Single()} {to.Body!.Fill(name => name)}";
+            return $"{route.Describe()} {route.GroupsAlerts} {route.PerHour} {route.Repeat} {all.Zones["a"].Id} {to.Url} {to.Method} {to.Secret} {to.MaxSize} "
+                + $"{to.Headers.Single()} {to.Body!.Render(name => name)}";
         }
     }
 
@@ -59,7 +59,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1", "a=2"], "exceptLabels": ["a=1", "a=2", "b=1,2"]}""", "labels")]
     [InlineData("""{"type": "http", "url": "https://example.org", "body": "{\"hush\": {{ .Title }} }"}""", "body")]
     public async Task Names_every_invalid_field_without_revealing_credentials(string document, string fields) =>
-        Assert.Equal(fields, FieldsOf(await PutAsync("a", document)));
+        Assert.Equal(fields, InvalidFields(await PutAsync("a", document)));
 
     [Theory]
     [InlineData("Action", "", false)]
@@ -69,7 +69,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     {
         await PutAsync("a", $$$"""{"type": "http", "url": "{{{Url}}}", "body": "\"{{ .{{{value}}} }}\""{{{more}}} }""");
 
-        Assert.Equal(groups, Effective.Policy.Find("a")!.Groups);
+        Assert.Equal(groups, Effective.Policy.Find("a")!.GroupsAlerts);
     }
 
     [Fact]
@@ -91,8 +91,8 @@ public sealed class ChannelsApiSpec : ApiSpec
         await PutAsync("a", $$"""{"type": "http", "url": "{{Url}}", "secret": "hush", "headers": ["X-A: hush"], "body": "\"hush\""}""");
         await PutAsync("m", Mail);
 
-        Assert.Equal("body headers secret", FieldsOf(await PutAsync("a", """{"type": "http", "url": "https://b.example.org/"}""")));
-        Assert.Equal("smtp.password smtp.user", FieldsOf(await PutAsync("m", """
+        Assert.Equal("body headers secret", InvalidFields(await PutAsync("a", """{"type": "http", "url": "https://b.example.org/"}""")));
+        Assert.Equal("smtp.password smtp.user", InvalidFields(await PutAsync("m", """
             {"type": "email", "to": ["a@example.org"], "smtp": {"host": "b.example.org", "from": "d@example.org"}}
             """)));
         Assert.Equal(("a.example.org", "a.example.org"), (Effective.Targets["a"].Url.Host, Effective.MailServers["m"].Host));
@@ -110,7 +110,7 @@ public sealed class ChannelsApiSpec : ApiSpec
         Assert.Equal(("file.example.org", "hush-f"), (shared.Host, shared.Password));
         Assert.Equal(("b.example.org", "", "", "cron.example.org"), (own.Host, own.User, own.Password, own.HeloName));
         Channels.Reload("");
-        Assert.Equal(("broken", "ok"), (await StatusAsync("a"), await StatusAsync("b")));
+        Assert.Equal(("broken", "ok"), (await GetStatusAsync("a"), await GetStatusAsync("b")));
     }
 
     [Fact]
@@ -120,10 +120,10 @@ public sealed class ChannelsApiSpec : ApiSpec
 
         Channels.Reload("""dcron.executor.allow.urls = ["https://a.example.org/*", "smtp://a.example.org:587"]""");
 
-        Assert.Equal("url", FieldsOf(await PutAsync("a", """{"type": "slack", "url": "https://b.example.org/hush"}""")));
-        Assert.Equal("smtp.host", FieldsOf(await PutAsync("b", Mail.Replace("\"a.example.org", "\"b.example.org"))));
+        Assert.Equal("url", InvalidFields(await PutAsync("a", """{"type": "slack", "url": "https://b.example.org/hush"}""")));
+        Assert.Equal("smtp.host", InvalidFields(await PutAsync("b", Mail.Replace("\"a.example.org", "\"b.example.org"))));
         Assert.Equal(201, (await PutAsync("a", $$"""{"type": "slack", "url": "{{Url}}"}""")).Status);
-        Assert.Equal(("broken", "ok"), (await StatusAsync("ops"), await StatusAsync("m")));
+        Assert.Equal(("broken", "ok"), (await GetStatusAsync("ops"), await GetStatusAsync("m")));
     }
 
     [Fact]
@@ -135,7 +135,7 @@ public sealed class ChannelsApiSpec : ApiSpec
 
         Channels.Reload("""dcron.alerts.channels.ops { type = teams, url = "https://file.example.org" }""");
 
-        Assert.Equal(("overridden", "teams"), (await StatusAsync("ops"), Assert.Single(Effective.Policy.Channels).Type));
+        Assert.Equal(("overridden", "teams"), (await GetStatusAsync("ops"), Assert.Single(Effective.Policy.Channels).Type));
         Assert.Equal(200, (await Host.SendAsync(HttpMethod.Delete, "/api/channels/ops")).Status);
     }
 
@@ -145,25 +145,25 @@ public sealed class ChannelsApiSpec : ApiSpec
         var foreign = new ManagedChannel("a", ChannelField.NoValues.Add("type", "webhook").Add("jobs", "pay"));
         Channels.Apply(new ChannelCommand.Restore([ChannelKey.Create().Seal(foreign, ChannelField.NoValues.Add("url", Url).Add("secret", "hush"))]));
 
-        Assert.Equal("broken", await StatusAsync("a"));
+        Assert.Equal("broken", await GetStatusAsync("a"));
         Assert.Equal("pay", Assert.Single(Effective.Policy.Find("a")!.Jobs));
-        Assert.Equal("secret", FieldsOf(await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}"}""")));
+        Assert.Equal("secret", InvalidFields(await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}"}""")));
         await PutAsync("a", $$"""{"type": "webhook", "url": "{{Url}}", "secret": ""}""");
-        Assert.Equal("ok", await StatusAsync("a"));
+        Assert.Equal("ok", await GetStatusAsync("a"));
     }
 
     [Fact]
     public async Task The_CLI_changes_only_the_given_settings()
     {
-        Assert.Equal("created a\n", (await DcronAsync("set a type=http jobs=x jobs=y method=PUT per-hour=5 group=off --from-file url=-", Url + "\n")).Out);
-        Assert.Equal("updated a\n", (await DcronAsync("set a type=slack labels=team=web per-hour=")).Out);
-        Assert.Equal("unchanged a\n", (await DcronAsync("set a jobs=x jobs=y")).Out);
+        Assert.Equal("created a\n", (await RunCliAsync("set a type=http jobs=x jobs=y method=PUT per-hour=5 group=off --from-file url=-", Url + "\n")).Out);
+        Assert.Equal("updated a\n", (await RunCliAsync("set a type=slack labels=team=web per-hour=")).Out);
+        Assert.Equal("unchanged a\n", (await RunCliAsync("set a jobs=x jobs=y")).Out);
 
-        Assert.Matches("(?s)Settings +group=off\\s+jobs=x\\s+jobs=y\\s+labels=team=web\nCredentials +url", (await DcronAsync("show a")).Out);
+        Assert.Matches("(?s)Settings +group=off\\s+jobs=x\\s+jobs=y\\s+labels=team=web\nCredentials +url", (await RunCliAsync("show a")).Out);
         Assert.Equal(Url, Effective.Targets["a"].Url.ToString());
-        Assert.Matches("(?s)a +slack +managed +ok.*webhook +webhook +file +ok", (await DcronAsync("list")).Out);
-        Assert.Equal((0, 1), ((await DcronAsync("test webhook")).ExitCode, (await DcronAsync("test broken")).ExitCode));
-        Assert.Equal("deleted a\n", (await DcronAsync("delete a")).Out);
+        Assert.Matches("(?s)a +slack +managed +ok.*webhook +webhook +file +ok", (await RunCliAsync("list")).Out);
+        Assert.Equal((0, 1), ((await RunCliAsync("test webhook")).ExitCode, (await RunCliAsync("test broken")).ExitCode));
+        Assert.Equal("deleted a\n", (await RunCliAsync("delete a")).Out);
     }
 
     [Theory]
@@ -176,30 +176,30 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("set ops jobs=mistyped", "Nothing matches job 'mistyped'")]
     [InlineData("set a --ask url", "--from-file url=FILE")]
     public async Task The_CLI_points_out_a_mistake_without_quoting_a_credential(string line, string says) =>
-        Assert.Contains(says, (await DcronAsync(line)).Error);
+        Assert.Contains(says, (await RunCliAsync(line)).Error);
 
-    private static string FieldsOf(Answer answer)
+    private static string InvalidFields(BufferedResponse answer)
     {
         answer.AssertProblem(400, "invalid-document");
         return string.Join(' ', answer.Json.GetProperty("errors").EnumerateObject().Select(error => error.Name).Order());
     }
 
-    private async Task<Answer> PutAsync(string name, string document)
+    private async Task<BufferedResponse> PutAsync(string name, string document)
     {
         var answer = await Host.SendAsync(HttpMethod.Put, $"/api/channels/{name}", document);
         Assert.DoesNotContain("hush", answer.Text);
         return answer;
     }
 
-    private async Task<string?> StatusAsync(string name)
+    private async Task<string?> GetStatusAsync(string name)
     {
         Assert.DoesNotContain("hush", (await Host.GetAsync("/api/channels")).Text);
         return (await Host.GetAsync($"/api/channels/{name}")).Json.GetProperty("status").GetString();
     }
 
-    private async Task<CliRun> DcronAsync(string line, string input = "")
+    private async Task<CliRun> RunCliAsync(string line, string input = "")
     {
-        var run = await CliRun.OfAsync(["channel", .. line.Split(' ')], input, Host.Http.BaseAddress!.ToString());
+        var run = await CliRun.RunAsync(["channel", .. line.Split(' ')], input, Host.Http.BaseAddress!.ToString());
         Assert.DoesNotContain("hush", run.Out + run.Error);
         return run;
     }

@@ -14,7 +14,7 @@ public sealed class ClientLimitSpec : ApiSpec
     {
         using var watched = await Host.Http.GetAsync("/api/events", HttpCompletionOption.ResponseHeadersRead);
         Client.Attempts["a"] = new NodeAttempts([], 1, 0, 0);
-        var works = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
+        var drainRequest = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
         // Once the drain is set, its request stays open and waits for the node.
         while (Client.Nodes[0].Drain is null) await Task.Yield();
 
@@ -28,12 +28,12 @@ public sealed class ClientLimitSpec : ApiSpec
             (await Host.GetAsync("/v1/jobs")).AssertProblem(429, "too-many-requests"));
         Client.Attempts["a"] = new NodeAttempts([], 0, 0, 0);
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
-        while (!works.IsCompleted)
+        while (!drainRequest.IsCompleted)
         {
             clock.Advance(TimeSpan.FromMilliseconds(500));
             await Task.Yield();
         }
 
-        Assert.Equal(200, (await works).Status);
+        Assert.Equal(200, (await drainRequest).Status);
     }
 }

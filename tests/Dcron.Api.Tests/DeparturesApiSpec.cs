@@ -16,7 +16,7 @@ public sealed class DeparturesApiSpec : ApiSpec
 
         Assert.Equal((202, """{"nodes":["c"]}"""), (answer.Status, answer.Text));
         Assert.Equal(["c leaves: too old (ada)"], Client.Departures);
-        Client.Deaf.Add("c");
+        Client.UnresponsiveNodes.Add("c");
         Assert.Contains("/api/cluster/down", (await PostAsync("leave", """{"node": "c"}""")).AssertProblem(409, "cluster-refused"));
     }
 
@@ -53,7 +53,7 @@ public sealed class DeparturesApiSpec : ApiSpec
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
         var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
         (await PostAsync("down", """{"node": "gone"}""")).AssertProblem(404, "node-not-found");
-        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
+        Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
 
         Assert.Contains("\"awaitedUntil\":\"2026-11-24T07:01:00Z\"", (await Host.GetAsync("/api/jobs/backup")).Text);
         Assert.Equal("""{"nodes":["gone"]}""", (await PostAsync("down", """{"node": "gone"}""")).Text);
@@ -67,7 +67,7 @@ public sealed class DeparturesApiSpec : ApiSpec
         var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
         var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
         var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
-        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
+        Client.SetJob((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
         const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
 
         Assert.Contains("""awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""", (await Host.GetAsync("/api/cluster")).Text);
@@ -106,7 +106,7 @@ public sealed class DeparturesApiSpec : ApiSpec
     [Fact]
     public async Task Returns_404_for_an_unknown_node() => (await PostAsync("leave", """{"node": "z"}""")).AssertProblem(404, "node-not-found");
 
-    private Task<Answer> PostAsync(string verb, string? body = null) => Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
+    private Task<BufferedResponse> PostAsync(string verb, string? body = null) => Host.SendAsync(HttpMethod.Post, "/api/cluster/" + verb, body);
 
     private static NodeView Node(string name, string status) =>
         new(name, $"{name}:4053", [NodeRoles.Scheduler], ImmutableSortedDictionary<string, string>.Empty, status, null, null, null, null);

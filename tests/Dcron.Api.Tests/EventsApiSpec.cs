@@ -11,8 +11,8 @@ namespace Dcron.Api.Tests;
 
 public sealed class EventsApiSpec : ApiSpec
 {
-    private static readonly JobId Backup1 = JobId.Of("backup");
-    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(Backup1, FakeClient.Now), "n1", 1);
+    private static readonly JobId BackupJobId = JobId.Of("backup");
+    private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(BackupJobId, FakeClient.Now), "n1", 1);
 
     private UpdateRing Ring => Host.Services.GetRequiredService<UpdateRing>();
 
@@ -22,11 +22,11 @@ public sealed class EventsApiSpec : ApiSpec
         using var watch = await WatchAsync("/api/events");
         Assert.Equal(("text/event-stream", "no-store"), (watch.ContentType, watch.CacheControl));
 
-        Hear(
-            new Update.JobChanged(FakeClient.Now, Backup1, 3, JobChange.Updated),
+        Publish(
+            new Update.JobChanged(FakeClient.Now, BackupJobId, 3, JobChange.Updated),
             new Update.AttemptStarted(FakeClient.Now, Attempt),
             new Update.AttemptFinished(FakeClient.Now, Attempt, Outcome.Failed),
-            new Update.DueTimesSkipped(FakeClient.Now, Backup1, FakeClient.Now, "paused"),
+            new Update.DueTimesSkipped(FakeClient.Now, BackupJobId, FakeClient.Now, "paused"),
             new Update.NodeUp(FakeClient.Now, "n1", "10.0.0.1:4053"),
             new Update.NodeGone(FakeClient.Now, "n1", "10.0.0.1:4053"),
             new Update.TermBegan(FakeClient.Now, 4, "n2"),
@@ -45,7 +45,7 @@ public sealed class EventsApiSpec : ApiSpec
         ];
         for (var i = 0; i < expected.Length; i++)
         {
-            var told = await watch.NextAsync();
+            var told = await watch.ReadEventAsync();
             Assert.Equal((UpdateJson.Types[i], $"{Ring.Generation}-{i + 1}", expected[i]), told);
         }
     }
@@ -55,21 +55,21 @@ public sealed class EventsApiSpec : ApiSpec
     {
         using var types = await WatchAsync("/api/events?type=node-up,term-began");
         using var job = await WatchAsync("/api/events?job=other");
-        Hear(
+        Publish(
             new Update.AttemptStarted(FakeClient.Now, Attempt),
             new Update.TermBegan(FakeClient.Now, 4, "n2"),
             new Update.JobChanged(FakeClient.Now, JobId.Of("other"), 1, JobChange.Created));
 
-        Assert.Equal("term-began", (await types.NextAsync()).Event);
-        Assert.Equal("job-changed", (await job.NextAsync()).Event);
+        Assert.Equal("term-began", (await types.ReadEventAsync()).Event);
+        Assert.Equal("job-changed", (await job.ReadEventAsync()).Event);
     }
 
     [Fact]
     public async Task Resumes_the_stream_after_the_Last_Event_ID()
     {
-        Hear(Term(1), Term(2), Term(3));
+        Publish(CreateTermBegan(1), CreateTermBegan(2), CreateTermBegan(3));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
-        Assert.Equal([$"{Ring.Generation}-2", $"{Ring.Generation}-3"], [(await watch.NextAsync()).Id, (await watch.NextAsync()).Id]);
+        Assert.Equal([$"{Ring.Generation}-2", $"{Ring.Generation}-3"], [(await watch.ReadEventAsync()).Id, (await watch.ReadEventAsync()).Id]);
     }
 
     [Theory]
@@ -78,38 +78,38 @@ public sealed class EventsApiSpec : ApiSpec
     [InlineData("{0}-99")]
     public async Task Sends_a_missed_event_for_an_unknown_Last_Event_ID(string last)
     {
-        Hear(Term(1), Term(2), Term(3));
+        Publish(CreateTermBegan(1), CreateTermBegan(2), CreateTermBegan(3));
         using var watch = await WatchAsync("/api/events", string.Format(last, Ring.Generation));
-        Assert.Equal(("missed", $"{Ring.Generation}-3", """{"type":"missed"}"""), await watch.NextAsync());
+        Assert.Equal(("missed", $"{Ring.Generation}-3", """{"type":"missed"}"""), await watch.ReadEventAsync());
 
-        Hear(Term(4));
-        Assert.Equal($"{Ring.Generation}-4", (await watch.NextAsync()).Id);
+        Publish(CreateTermBegan(4));
+        Assert.Equal($"{Ring.Generation}-4", (await watch.ReadEventAsync()).Id);
     }
 
     [Fact]
     public async Task Sends_a_missed_event_when_the_ring_buffer_has_overflowed()
     {
-        for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++) Hear(Term(i));
+        for (var i = 0; i <= UpdateRing.DefaultCapacity + 1; i++) Publish(CreateTermBegan(i));
         using var watch = await WatchAsync("/api/events", $"{Ring.Generation}-1");
-        Assert.Equal(("missed", $"{Ring.Generation}-2"), ((await watch.NextAsync()) is var told ? (told.Event, told.Id) : default));
-        Assert.Equal($"{Ring.Generation}-3", (await watch.NextAsync()).Id);
+        Assert.Equal(("missed", $"{Ring.Generation}-2"), ((await watch.ReadEventAsync()) is var told ? (told.Event, told.Id) : default));
+        Assert.Equal($"{Ring.Generation}-3", (await watch.ReadEventAsync()).Id);
     }
 
     [Fact]
     public async Task Sends_keep_alive_comments_on_an_idle_stream()
     {
         using var watch = await WatchAsync("/api/events");
-        Assert.Equal(": still here", await watch.CommentAsync());
+        Assert.Equal(": still here", await watch.ReadCommentAsync());
     }
 
     [Fact]
     public async Task Sends_keep_alive_comments_while_all_events_are_filtered_out()
     {
         using var watch = await WatchAsync("/api/events?type=node-up");
-        var comment = watch.CommentAsync();
+        var comment = watch.ReadCommentAsync();
         for (var i = 0; !comment.IsCompleted; i++)
         {
-            Hear(Term(i));
+            Publish(CreateTermBegan(i));
             await Task.WhenAny(comment, Task.Delay(TimeSpan.FromMilliseconds(1), TimeProvider.System));
         }
 
@@ -128,54 +128,54 @@ public sealed class EventsApiSpec : ApiSpec
         Assert.Contains(remedy, answer.Text.Replace("\\u0027", "'", StringComparison.Ordinal), StringComparison.Ordinal);
     }
 
-    private static Update Term(long term) => new Update.TermBegan(FakeClient.Now, term, "n1");
+    private static Update CreateTermBegan(long term) => new Update.TermBegan(FakeClient.Now, term, "n1");
 
-    private void Hear(params ImmutableArray<Update> updates) => Ring.Add(new UpdateBatch(updates));
+    private void Publish(params ImmutableArray<Update> updates) => Ring.Add(new UpdateBatch(updates));
 
-    private async Task<Watcher> WatchAsync(string path, string? last = null)
+    private async Task<EventStreamReader> WatchAsync(string path, string? last = null)
     {
         using var request = new HttpRequestMessage(HttpMethod.Get, path);
         if (last is not null) request.Headers.TryAddWithoutValidation("Last-Event-ID", last);
         var response = await Host.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
         Assert.Equal(HttpStatusCode.OK, response.StatusCode);
-        var watcher = new Watcher(response, new StreamReader(await response.Content.ReadAsStreamAsync()), (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>());
-        Assert.Equal("retry: 1000", await watcher.LineAsync());
-        Assert.Equal(": events of dcron", await watcher.LineAsync());
-        Assert.Equal("", await watcher.LineAsync());
+        var watcher = new EventStreamReader(response, new StreamReader(await response.Content.ReadAsStreamAsync()), (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>());
+        Assert.Equal("retry: 1000", await watcher.ReadLineAsync());
+        Assert.Equal(": events of dcron", await watcher.ReadLineAsync());
+        Assert.Equal("", await watcher.ReadLineAsync());
         return watcher;
     }
 
     /// <summary>Reads the event stream line by line, and advances the node's fake clock while it waits.</summary>
-    private sealed class Watcher(HttpResponseMessage response, StreamReader lines, FakeTimeProvider clock) : IDisposable
+    private sealed class EventStreamReader(HttpResponseMessage response, StreamReader lines, FakeTimeProvider clock) : IDisposable
     {
         public string? ContentType => response.Content.Headers.ContentType?.MediaType;
 
         public string? CacheControl => response.Headers.CacheControl?.ToString();
 
-        public async Task<(string Event, string Id, string Data)> NextAsync()
+        public async Task<(string Event, string Id, string Data)> ReadEventAsync()
         {
             string line;
-            while ((line = await LineAsync()).Length == 0 || line[0] == ':')
+            while ((line = await ReadLineAsync()).Length == 0 || line[0] == ':')
             {
             }
 
-            return (After("event: ", line), After("id: ", await LineAsync()), After("data: ", await LineAsync()));
+            return (StripPrefix("event: ", line), StripPrefix("id: ", await ReadLineAsync()), StripPrefix("data: ", await ReadLineAsync()));
         }
 
-        public async Task<string> CommentAsync()
+        public async Task<string> ReadCommentAsync()
         {
             string line;
-            while (!(line = await LineAsync()).StartsWith(':'))
+            while (!(line = await ReadLineAsync()).StartsWith(':'))
             {
             }
 
             return line;
         }
 
-        public async Task<string> LineAsync()
+        public async Task<string> ReadLineAsync()
         {
-            using var patience = new CancellationTokenSource(Patience);
-            var line = lines.ReadLineAsync(patience.Token).AsTask();
+            using var timeout = new CancellationTokenSource(Patience);
+            var line = lines.ReadLineAsync(timeout.Token).AsTask();
             while (!line.IsCompleted)
             {
                 clock.Advance(TimeSpan.FromMilliseconds(500));
@@ -191,7 +191,7 @@ public sealed class EventsApiSpec : ApiSpec
             response.Dispose();
         }
 
-        private static string After(string prefix, string line) =>
+        private static string StripPrefix(string prefix, string line) =>
             line.StartsWith(prefix, StringComparison.Ordinal) ? line[prefix.Length..] : throw new FormatException($"'{line}' does not begin with '{prefix}'.");
     }
 }

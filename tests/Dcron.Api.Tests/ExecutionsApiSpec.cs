@@ -12,7 +12,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Shows_an_execution_with_its_output()
     {
-        Keep(FakeClient.Now, Outcome.Failed);
+        StoreExecution(FakeClient.Now, Outcome.Failed);
 
         var answer = await Host.GetAsync("/api/executions/backup.20261124T070000Z");
 
@@ -27,7 +27,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Shows_an_unfinished_execution_without_an_outcome()
     {
-        Keep(FakeClient.Now, outcome: null);
+        StoreExecution(FakeClient.Now, outcome: null);
 
         var answer = await Host.GetAsync("/api/executions/backup.20261124T070000Z");
 
@@ -58,7 +58,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Lists_executions_newest_first_page_by_page_and_without_output()
     {
-        for (var i = 0; i < 5; i++) Keep(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
+        for (var i = 0; i < 5; i++) StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
 
         var first = await Host.GetAsync("/api/jobs/backup/executions?limit=3");
         var second = await Host.GetAsync("/api/jobs/backup/executions?limit=3&cursor=" + first.Json.GetProperty("next").GetString());
@@ -73,7 +73,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Refuses_the_cursor_of_another_list()
     {
-        for (var i = 0; i < 3; i++) Keep(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
+        for (var i = 0; i < 3; i++) StoreExecution(FakeClient.Now.AddMinutes(i), Outcome.Succeeded);
         var cursor = (await Host.GetAsync("/api/jobs/backup/executions?limit=1")).Json.GetProperty("next").GetString();
 
         (await Host.GetAsync("/api/jobs/other/executions?cursor=" + cursor)).AssertField("cursor", "invalid-query");
@@ -83,7 +83,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     [Fact]
     public async Task Keeps_the_executions_of_a_deleted_job_readable()
     {
-        Keep(FakeClient.Now, Outcome.Succeeded);
+        StoreExecution(FakeClient.Now, Outcome.Succeeded);
 
         Assert.Equal(200, (await Host.GetAsync("/api/jobs/backup/executions")).Status);
     }
@@ -101,7 +101,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
             {
                 StartedAt = FakeClient.Now.AddMilliseconds(3),
                 DecidedAt = FakeClient.Now.AddSeconds(-15),
-                Candidates = new Candidates(["a"], 1, [new NoCandidate("b", "it has no role executor")], 1),
+                Candidates = new Candidates(["a"], 1, [new RejectedCandidate("b", "it has no role executor")], 1),
             },
             new AccountingEntry(FakeClient.Now.AddMinutes(1), "Skipped", "The job was paused", null, null),
         ];
@@ -114,7 +114,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
             {"due":"2026-11-24T07:01:00Z","suffix":"","outcome":"Skipped","reason":"The job was paused","node":null,"executionId":null,"startedAt":null,"late":null,"decidedAt":null,"candidates":null}],"next":null}
             """.ReplaceLineEndings(""),
             answer.Text);
-        Assert.Equal((FakeClient.Now.AddTicks(-1), FakeClient.Now.AddMinutes(1)), Client.AccountedFor);
+        Assert.Equal((FakeClient.Now.AddTicks(-1), FakeClient.Now.AddMinutes(1)), Client.LastAccountingRange);
     }
 
     [Fact]
@@ -124,25 +124,25 @@ public sealed class ExecutionsApiSpec : ApiSpec
 
         await Host.GetAsync("/api/jobs/backup/accounting");
 
-        Assert.Equal((FakeClient.Now.AddDays(-1).AddTicks(-1), FakeClient.Now), Client.AccountedFor);
+        Assert.Equal((FakeClient.Now.AddDays(-1).AddTicks(-1), FakeClient.Now), Client.LastAccountingRange);
     }
 
     [Fact]
     public async Task Accounting_shortens_the_default_range_when_a_day_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.LongestAccount = TimeSpan.FromHours(3);
+        Client.MaxAccountingRange = TimeSpan.FromHours(3);
 
         await Host.GetAsync("/api/jobs/backup/accounting");
 
-        Assert.Equal((FakeClient.Now.AddHours(-2).AddTicks(-1), FakeClient.Now), Client.AccountedFor);
+        Assert.Equal((FakeClient.Now.AddHours(-2).AddTicks(-1), FakeClient.Now), Client.LastAccountingRange);
     }
 
     [Fact]
     public async Task Accounting_fails_when_even_the_shortened_range_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.LongestAccount = TimeSpan.FromHours(1);
+        Client.MaxAccountingRange = TimeSpan.FromHours(1);
 
         Assert.Contains("shorter", (await Host.GetAsync("/api/jobs/backup/accounting")).AssertField("from", "invalid-query"));
     }
@@ -151,7 +151,7 @@ public sealed class ExecutionsApiSpec : ApiSpec
     public async Task Accounting_rejects_an_explicit_range_that_exceeds_the_limit()
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.LongestAccount = TimeSpan.FromHours(3);
+        Client.MaxAccountingRange = TimeSpan.FromHours(3);
 
         var answer = await Host.GetAsync("/api/jobs/backup/accounting?from=2026-11-23T07:00:00Z");
 
@@ -173,10 +173,10 @@ public sealed class ExecutionsApiSpec : ApiSpec
         await Host.PutJobAsync("backup", Backup);
 
         (await Host.GetAsync("/api/jobs/backup/accounting?" + query)).AssertField(field, "invalid-query");
-        Assert.Null(Client.AccountedFor);
+        Assert.Null(Client.LastAccountingRange);
     }
 
-    private void Keep(DateTimeOffset due, Outcome? outcome)
+    private void StoreExecution(DateTimeOffset due, Outcome? outcome)
     {
         var id = ExecutionId.Scheduled(Job, due);
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, due, due.AddMilliseconds(2), null);

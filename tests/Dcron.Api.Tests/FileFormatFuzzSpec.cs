@@ -24,12 +24,12 @@ public sealed class FileFormatFuzzSpec
     public static TheoryData<string> Formats => ["YAML", "iCalendar"];
 
     [Theory, MemberData(nameof(Formats))]
-    public Task Survives_fuzzing(string format) => FuzzerOf(format).RunAsync(inputs: format == "YAML" ? 3000 : 500);
+    public Task Survives_fuzzing(string format) => CreateFuzzer(format).RunAsync(inputs: format == "YAML" ? 3000 : 500);
 
     [Theory(Explicit = true), MemberData(nameof(Formats))]
-    public Task Survives_fuzzing_for_longer(string format) => FuzzerOf(format).ExploreAsync(Formats.Count);
+    public Task Survives_fuzzing_for_longer(string format) => CreateFuzzer(format).ExploreAsync(Formats.Count);
 
-    private static Fuzzer FuzzerOf(string format) => format == "YAML" ? Fuzzer.OfText(Yaml, ParseYaml) : Fuzzer.OfText(Calendars, ParseCalendar);
+    private static Fuzzer CreateFuzzer(string format) => format == "YAML" ? Fuzzer.ForText(Yaml, ParseYaml) : Fuzzer.ForText(Calendars, ParseCalendar);
 
     private static bool ParseYaml(string text)
     {

@@ -7,14 +7,14 @@ namespace Dcron.Api.Tests;
 
 public sealed class FollowsApiSpec : ApiSpec
 {
-    private const string After = """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
+    private const string DependentJobJson = """{"after":{"jobs":["backup","other"],"on":"done"},"work":{"kind":"noop"}}""";
 
     [Fact]
     public async Task Warns_of_upstream_jobs_that_do_not_exist_yet()
     {
         await Host.PutJobAsync("backup", Backup);
 
-        var put = await Host.PutJobAsync("report", After);
+        var put = await Host.PutJobAsync("report", DependentJobJson);
         var shown = await Host.GetAsync("/api/jobs/report");
 
         Assert.Equal(201, put.Status);
@@ -28,14 +28,14 @@ public sealed class FollowsApiSpec : ApiSpec
     public async Task Deleting_a_job_warns_about_its_dependent_jobs()
     {
         await Host.PutJobAsync("backup", Backup);
-        await Host.PutJobAsync("report", After);
+        await Host.PutJobAsync("report", DependentJobJson);
 
         var deleted = await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");
 
-        Assert.Equal(["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"], Warnings(deleted.Json));
+        Assert.Equal(["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"], GetWarnings(deleted.Json));
         Assert.Equal(
             ["after: job 'backup' does not exist yet", "after: job 'other' does not exist yet"],
-            Warnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
+            GetWarnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
     }
 
     [Fact]
@@ -48,17 +48,17 @@ public sealed class FollowsApiSpec : ApiSpec
         var preview = await Host.SendAsync(HttpMethod.Post, "/api/preview", gpu);
         var listed = (await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0];
 
-        foreach (var answer in new[] { put.Json, shown.Json, preview.Json, listed }) Assert.Equal(["target: none of 1 executors has gpu=a100"], Warnings(answer));
+        foreach (var answer in new[] { put.Json, shown.Json, preview.Json, listed }) Assert.Equal(["target: none of 1 executors has gpu=a100"], GetWarnings(answer));
     }
 
-    private static IEnumerable<string> Warnings(JsonElement answer) => answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
+    private static IEnumerable<string> GetWarnings(JsonElement answer) => answer.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!);
 
     [Fact]
     public async Task Shows_the_upstream_jobs_that_a_job_is_waiting_for()
     {
-        await Host.PutJobAsync("report", After);
+        await Host.PutJobAsync("report", DependentJobJson);
         var view = (await Client.FindJobAsync(JobId.Of("report"), CancellationToken.None))!;
-        Client.Keep(view with { Waiting = [new WaitingJoin(FakeClient.Now, "m1", [new ParentEnd(JobId.Of("backup"), Outcome.Failed)], [JobId.Of("other")])] });
+        Client.SetJob(view with { Waiting = [new WaitingJoin(FakeClient.Now, "m1", [new ParentEnd(JobId.Of("backup"), Outcome.Failed)], [JobId.Of("other")])] });
 
         var waiting = (await Host.GetAsync("/api/jobs/report")).Json.GetProperty("waiting")[0];
 
@@ -70,6 +70,6 @@ public sealed class FollowsApiSpec : ApiSpec
     {
         Client.Reply = new JobReply.Refused("after: 'a' would run after itself: a -> b -> a");
 
-        Assert.Contains("a -> b -> a", (await Host.PutJobAsync("report", After)).AssertProblem(409, "refused"));
+        Assert.Contains("a -> b -> a", (await Host.PutJobAsync("report", DependentJobJson)).AssertProblem(409, "refused"));
     }
 }

@@ -75,7 +75,7 @@ public sealed class HealthApiSpec : ApiSpec
         Client.Formats = new FormatGate(new UnreachableStore(), () => [], NullLogger.Instance, TimeProvider.System);
 
         var ready = await Host.GetAsync("/health/ready");
-        var status = await CliRun.OfAsync(["status"], endpointVariable: Host.Http.BaseAddress!.ToString());
+        var status = await CliRun.RunAsync(["status"], endpointVariable: Host.Http.BaseAddress!.ToString());
 
         Assert.Equal((200, "warning"), (ready.Status, ready.Json.GetProperty("checks").GetProperty("format").GetProperty("status").GetString()));
         Assert.Matches("warning +format: The store is unreachable.*Check the store", status.Out);

@@ -14,10 +14,10 @@ public sealed class HistoryApiSpec : ApiSpec
     [Fact]
     public async Task Lists_unfinished_executions_before_finished_ones_across_pages()
     {
-        await OpenAsync("backup", 3);
-        await OpenAsync("report", 1);
-        for (var i = 0; i < 4; i++) Keep("backup", Now.AddHours(-i), Outcome.Succeeded);
-        Keep("report", Now.AddMinutes(1), Outcome.Failed); // Its retry is still unfinished.
+        await CreateRunningJobAsync("backup", 3);
+        await CreateRunningJobAsync("report", 1);
+        for (var i = 0; i < 4; i++) StoreExecution("backup", Now.AddHours(-i), Outcome.Succeeded);
+        StoreExecution("report", Now.AddMinutes(1), Outcome.Failed); // Its retry is still unfinished.
 
         var seen = new List<string>();
         string? cursor = null;
@@ -25,7 +25,7 @@ public sealed class HistoryApiSpec : ApiSpec
         {
             var page = (await Host.GetAsync("/api/executions?limit=3" + (cursor is null ? "" : "&cursor=" + cursor))).Json;
             Assert.InRange(page.GetProperty("items").GetArrayLength(), 1, 3);
-            seen.AddRange(Ids(page));
+            seen.AddRange(GetExecutionIds(page));
             cursor = page.GetProperty("next").GetString();
         }
         while (cursor is not null);
@@ -41,36 +41,36 @@ public sealed class HistoryApiSpec : ApiSpec
     [Fact]
     public async Task Filters_executions_by_open_or_ended_state()
     {
-        await OpenAsync("backup", 1);
-        await OpenAsync("report", 1);
-        Keep("backup", Now, Outcome.Succeeded);
+        await CreateRunningJobAsync("backup", 1);
+        await CreateRunningJobAsync("report", 1);
+        StoreExecution("backup", Now, Outcome.Succeeded);
 
-        Assert.Equal(["backup.20261124T070100Z", "report.20261124T070100Z"], Ids((await Host.GetAsync("/api/executions?state=open")).Json));
-        Assert.Equal(["report.20261124T070100Z"], Ids((await Host.GetAsync("/api/executions?state=open&job=report&node=a&trigger=schedule&from=2026-11-24T07:01:00Z&to=2026-11-24T07:01:00Z")).Json));
-        Assert.Empty(Ids((await Host.GetAsync("/api/executions?state=open&node=b")).Json));
-        Assert.Empty(Ids((await Host.GetAsync("/api/executions?state=open&from=2026-11-24T07:02:00Z")).Json));
-        Assert.Equal(["backup.20261124T070000Z"], Ids((await Host.GetAsync("/api/executions?state=ended")).Json));
+        Assert.Equal(["backup.20261124T070100Z", "report.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
+        Assert.Equal(["report.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open&job=report&node=a&trigger=schedule&from=2026-11-24T07:01:00Z&to=2026-11-24T07:01:00Z")).Json));
+        Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?state=open&node=b")).Json));
+        Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?state=open&from=2026-11-24T07:02:00Z")).Json));
+        Assert.Equal(["backup.20261124T070000Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=ended")).Json));
     }
 
     [Fact]
     public async Task Lists_running_executions_of_a_deleted_job()
     {
-        await OpenAsync("backup", 1);
-        Client.Projection.Left = (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Open;
-        Client.Forget(JobId.Of("backup"));
+        await CreateRunningJobAsync("backup", 1);
+        Client.Projection.OrphanedExecutions = (await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Open;
+        Client.RemoveJob(JobId.Of("backup"));
 
-        Assert.Equal(["backup.20261124T070100Z"], Ids((await Host.GetAsync("/api/executions?state=open")).Json));
-        Assert.Equal(["backup.20261124T070100Z"], Ids((await Host.GetAsync("/api/executions?job=backup")).Json));
-        Assert.Empty(Ids((await Host.GetAsync("/api/executions?job=report")).Json));
+        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
+        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?job=backup")).Json));
+        Assert.Empty(GetExecutionIds((await Host.GetAsync("/api/executions?job=report")).Json));
     }
 
     [Fact]
     public async Task Lists_a_just_started_execution_while_the_read_model_lags()
     {
-        await OpenAsync("backup", 1);
-        Client.Projection.Lags = true;
+        await CreateRunningJobAsync("backup", 1);
+        Client.Projection.IsLagging = true;
 
-        Assert.Equal(["backup.20261124T070100Z"], Ids((await Host.GetAsync("/api/executions?state=open")).Json));
+        Assert.Equal(["backup.20261124T070100Z"], GetExecutionIds((await Host.GetAsync("/api/executions?state=open")).Json));
     }
 
     [Theory]
@@ -78,7 +78,7 @@ public sealed class HistoryApiSpec : ApiSpec
     [InlineData("outcome=Failed")]
     public async Task Rejects_an_open_execution_cursor_when_listing_only_finished_executions(string query)
     {
-        await OpenAsync("backup", 2);
+        await CreateRunningJobAsync("backup", 2);
         var cursor = (await Host.GetAsync("/api/executions?limit=1")).Json.GetProperty("next").GetString();
 
         (await Host.GetAsync($"/api/executions?{query}&cursor={cursor}")).AssertField("cursor", "invalid-query");
@@ -89,7 +89,7 @@ public sealed class HistoryApiSpec : ApiSpec
     {
         await Host.GetAsync("/api/executions?job=backup&node=a&outcome=failed&outcome=Lost&trigger=catch-up&from=2026-11-24T06:00:00Z&to=2026-11-24T07:00:00Z");
 
-        var asked = Client.Searched!;
+        var asked = Client.LastQuery!;
         Assert.Equal([Outcome.Failed, Outcome.Lost], asked.Outcomes);
         Assert.Equal(
             new ExecutionQuery { Job = JobId.Of("backup"), Node = "a", Trigger = Trigger.CatchUp, From = Now.AddHours(-1), To = Now },
@@ -110,7 +110,7 @@ public sealed class HistoryApiSpec : ApiSpec
     public async Task Rejects_an_invalid_execution_query(string query, string field)
     {
         (await Host.GetAsync("/api/executions?" + query)).AssertField(field, "invalid-query");
-        Assert.Null(Client.Searched);
+        Assert.Null(Client.LastQuery);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class HistoryApiSpec : ApiSpec
         await PutAsync("often", "*/10 * * * *");
         await PutAsync("paused", "* * * * *");
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/paused/pause", "{}");
-        Client.Charted = chart =>
+        Client.FillChart = chart =>
         {
             chart.Add(0, Outcome.Succeeded, 3, 12);
             chart.Add(0, Outcome.Failed, null, 1);
@@ -182,22 +182,22 @@ public sealed class HistoryApiSpec : ApiSpec
         Assert.Contains("history", (await Host.GetAsync("/api/timeline")).AssertProblem(503, "scheduler-unavailable"));
     }
 
-    private static IEnumerable<string> Ids(JsonElement page) => page.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!);
+    private static IEnumerable<string> GetExecutionIds(JsonElement page) => page.GetProperty("items").EnumerateArray().Select(e => e.GetProperty("id").GetString()!);
 
     private Task PutAsync(string job, string schedule) =>
         Host.PutJobAsync(job, Backup.Replace("0 3 * * *", schedule, StringComparison.Ordinal));
 
     /// <summary>Creates the job with <c>count</c> running executions, due at one-minute intervals from now.</summary>
-    private async Task OpenAsync(string job, int count)
+    private async Task CreateRunningJobAsync(string job, int count)
     {
         await PutAsync(job, "@manually");
         var name = JobId.Of(job);
         var open = Enumerable.Range(1, count).Select(i => ExecutionId.Scheduled(name, Now.AddMinutes(i)))
             .Select(id => new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, id.Due, null)]));
-        Client.Keep((await Client.FindJobAsync(name, CancellationToken.None))! with { Open = [.. open] });
+        Client.SetJob((await Client.FindJobAsync(name, CancellationToken.None))! with { Open = [.. open] });
     }
 
-    private void Keep(string job, DateTimeOffset due, Outcome outcome)
+    private void StoreExecution(string job, DateTimeOffset due, Outcome outcome)
     {
         var id = ExecutionId.Scheduled(JobId.Of(job), due);
         Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 3,

@@ -21,13 +21,13 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("1e999999")]
     [InlineData("{\"a\u0000\": 1}")]
     [InlineData("{\"description\": \"\u0000\"}")]
-    public async Task Rejects_a_body_that_is_not_a_JSON_object(string body) => await RefusesAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
+    public async Task Rejects_a_body_that_is_not_a_JSON_object(string body) => await AssertRejectedAsync(Encoding.UTF8.GetBytes(body), "invalid-json");
 
     [Fact]
-    public async Task Rejects_invalid_UTF8() => await RefusesAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
+    public async Task Rejects_invalid_UTF8() => await AssertRejectedAsync([.. "{\"description\": \""u8, 0xC3, 0x28, .. "\"}"u8], "invalid-json");
 
     [Fact]
-    public async Task Refuses_text_in_UTF16() => await RefusesAsync(Encoding.Unicode.GetBytes(Backup), "invalid-json");
+    public async Task Refuses_text_in_UTF16() => await AssertRejectedAsync(Encoding.Unicode.GetBytes(Backup), "invalid-json");
 
     [Theory]
     [InlineData("[", "]")]
@@ -36,7 +36,7 @@ public sealed class HostileInputSpec : ApiSpec
     {
         var deep = string.Concat(Enumerable.Repeat(open, 10_000)) + "1" + string.Concat(Enumerable.Repeat(close, 10_000));
 
-        await RefusesAsync(Encoding.UTF8.GetBytes("{\"labels\":" + deep + "}"), "invalid-json");
+        await AssertRejectedAsync(Encoding.UTF8.GetBytes("{\"labels\":" + deep + "}"), "invalid-json");
     }
 
     [Theory]
@@ -87,7 +87,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData(3 * 1024 * 1024, true)]
     public async Task Refuses_a_body_over_1_MiB(int size, bool chunked)
     {
-        var answer = await PutBytesAsync(Padded(size), chunked);
+        var answer = await PutBytesAsync(CreatePaddedBody(size), chunked);
 
         answer.AssertProblem(413, "body-too-large");
         Assert.Empty(Client.Commands);
@@ -97,7 +97,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData(false)]
     [InlineData(true)]
     public async Task Accepts_a_body_of_exactly_1_MiB(bool chunked) =>
-        Assert.Equal(201, (await PutBytesAsync(Padded(1024 * 1024), chunked)).Status);
+        Assert.Equal(201, (await PutBytesAsync(CreatePaddedBody(1024 * 1024), chunked)).Status);
 
     [Theory]
     [InlineData("text/plain")]
@@ -227,14 +227,14 @@ public sealed class HostileInputSpec : ApiSpec
         Assert.Empty(Client.Commands);
     }
 
-    private async Task RefusesAsync(byte[] body, string kind)
+    private async Task AssertRejectedAsync(byte[] body, string kind)
     {
         (await PutBytesAsync(body, chunked: false)).AssertProblem(400, kind);
         Assert.Empty(Client.Commands);
     }
 
-    private Task<Answer> PutBytesAsync(byte[] body, bool chunked) =>
+    private Task<BufferedResponse> PutBytesAsync(byte[] body, bool chunked) =>
         Host.SendAsync(HttpMethod.Put, "/api/jobs/backup", ApiHost.Json(body), request => request.Headers.TransferEncodingChunked = chunked);
 
-    private static byte[] Padded(int size) => Encoding.UTF8.GetBytes(Backup + new string(' ', size - Backup.Length));
+    private static byte[] CreatePaddedBody(int size) => Encoding.UTF8.GetBytes(Backup + new string(' ', size - Backup.Length));
 }

@@ -24,9 +24,9 @@ public sealed class JobListApiSpec : ApiSpec
     [InlineData("?sort=state", "bravo alpha delta charlie")]
     public async Task Filters_and_sorts_jobs_by_the_query(string query, string expected)
     {
-        await KeepSomeAsync();
+        await CreateSampleJobsAsync();
 
-        Assert.Equal(expected, await NamesAsync(query));
+        Assert.Equal(expected, await ListJobNamesAsync(query));
     }
 
     [Theory]
@@ -37,8 +37,8 @@ public sealed class JobListApiSpec : ApiSpec
     [InlineData("&sort=-state&q=a")]
     public async Task Paginates_in_every_sort_order_while_jobs_are_deleted(string query)
     {
-        await KeepSomeAsync();
-        var expected = (await NamesAsync("?limit=100" + query)).Split(' ');
+        await CreateSampleJobsAsync();
+        var expected = (await ListJobNamesAsync("?limit=100" + query)).Split(' ');
 
         var names = new List<string>();
         for (string? cursor = ""; cursor is not null;)
@@ -47,7 +47,7 @@ public sealed class JobListApiSpec : ApiSpec
             Assert.Equal(expected.Length - names.Count, page.GetProperty("total").GetInt32());
             names.Add(page.GetProperty("items")[0].GetProperty("name").GetString()!);
             // Delete each job after reading it, so the cursor points to a job that is gone.
-            Client.Forget(JobId.Of(names[^1]));
+            Client.RemoveJob(JobId.Of(names[^1]));
             cursor = page.GetProperty("next").GetString();
         }
 
@@ -70,7 +70,7 @@ public sealed class JobListApiSpec : ApiSpec
     [Fact]
     public async Task Rejects_a_cursor_from_another_sort_order()
     {
-        await KeepSomeAsync();
+        await CreateSampleJobsAsync();
         var cursor = (await Host.GetAsync("/api/jobs?limit=1&sort=next")).Json.GetProperty("next").GetString();
 
         (await Host.GetAsync("/api/jobs?limit=1&cursor=" + cursor)).AssertField("cursor", "invalid-query");
@@ -79,7 +79,7 @@ public sealed class JobListApiSpec : ApiSpec
     [Fact]
     public async Task Serves_stale_jobs_with_their_age_when_no_scheduler_responds()
     {
-        await KeepSomeAsync();
+        await CreateSampleJobsAsync();
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
         Client.Projection.StaleSince = FakeClient.Now.AddSeconds(-41.5);
 
@@ -97,7 +97,7 @@ public sealed class JobListApiSpec : ApiSpec
     [Fact]
     public async Task Fetches_a_single_job_from_the_scheduler_when_the_read_model_is_stale()
     {
-        await KeepSomeAsync();
+        await CreateSampleJobsAsync();
         Client.Projection.StaleSince = FakeClient.Now.AddSeconds(-41.5);
 
         var answer = await Host.GetAsync("/api/jobs/alpha");
@@ -108,7 +108,7 @@ public sealed class JobListApiSpec : ApiSpec
     [Fact]
     public async Task Falls_back_to_the_read_model_right_after_losing_the_scheduler()
     {
-        await KeepSomeAsync();
+        await CreateSampleJobsAsync();
         Client.Fault = new SchedulerUnavailableException("No scheduler answered within 10 s.");
 
         var answer = await Host.GetAsync("/api/jobs/alpha");
@@ -117,16 +117,16 @@ public sealed class JobListApiSpec : ApiSpec
         Assert.True(answer.Headers.Contains("X-Dcron-Stale-Seconds"));
     }
 
-    private async Task KeepSomeAsync()
+    private async Task CreateSampleJobsAsync()
     {
         var alpha = await PutAsync("alpha", """{"schedule": "0 4 * * *", "work": {"kind": "shell", "command": "pg_dump x"}, "description": "Nightly", "labels": {"team": "pay"}}""");
         var bravo = await PutAsync("bravo", """{"schedule": "0 5 * * *", "work": {"kind": "noop"}, "labels": {"team": "pay"}}""");
         var charlie = await PutAsync("charlie", """{"schedule": "0 6 * * *", "work": {"kind": "http", "url": "http://x/dump"}}""");
         await PutAsync("delta", """{"schedule": "0 3 * * *", "work": {"kind": "noop"}}""");
 
-        Client.Keep(Ended(alpha, Outcome.Succeeded, 3));
+        Client.SetJob(WithLastOutcome(alpha, Outcome.Succeeded, 3));
         var execution = ExecutionId.Scheduled(bravo.Definition.Name, FakeClient.Now);
-        Client.Keep(Ended(bravo, Outcome.Failed, 2) with
+        Client.SetJob(WithLastOutcome(bravo, Outcome.Failed, 2) with
         {
             Open =
             [
@@ -134,10 +134,10 @@ public sealed class JobListApiSpec : ApiSpec
                     [new AttemptView(new AttemptId(execution, "n1", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now, null)]),
             ],
         });
-        Client.Keep(Ended(charlie, Outcome.Failed, 1) with { Pause = new Pause(FakeClient.Now, ""), Next = [] });
+        Client.SetJob(WithLastOutcome(charlie, Outcome.Failed, 1) with { Pause = new Pause(FakeClient.Now, ""), Next = [] });
     }
 
-    private static JobView Ended(JobView job, Outcome outcome, int minutesAgo) =>
+    private static JobView WithLastOutcome(JobView job, Outcome outcome, int minutesAgo) =>
         job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, FakeClient.Now), outcome, "", FakeClient.Now.AddMinutes(-minutesAgo))] };
 
     private async Task<JobView> PutAsync(string name, string json)
@@ -146,7 +146,7 @@ public sealed class JobListApiSpec : ApiSpec
         return (await Client.FindJobAsync(JobId.Of(name), CancellationToken.None))!;
     }
 
-    private async Task<string> NamesAsync(string query)
+    private async Task<string> ListJobNamesAsync(string query)
     {
         var answer = await Host.GetAsync("/api/jobs" + query);
         Assert.Equal(200, answer.Status);

@@ -58,11 +58,11 @@ public sealed class JobsApiSpec : ApiSpec
         var attempt = new AttemptView(new AttemptId(execution, "a", 1), AttemptState.Running, FakeClient.Now, FakeClient.Now.AddMilliseconds(1), Result: null);
         await Host.PutJobAsync("backup", Backup);
         var view = (await Client.FindJobAsync(Job, CancellationToken.None))!;
-        Client.Keep(view with
+        Client.SetJob(view with
         {
             Open = [new ExecutionView(execution, Trigger.CatchUp, 1, [attempt])],
             Last = [new LastOutcome(ExecutionId.Scheduled(Job, FakeClient.Now.AddDays(-1)), Outcome.Failed, "Exit code 3", FakeClient.Now.AddDays(-1).AddSeconds(2))],
-            Recent = RecentOutcomes.Of([Outcome.Failed, Outcome.Succeeded]),
+            Recent = RecentOutcomes.FromOutcomes([Outcome.Failed, Outcome.Succeeded]),
         });
 
         var answer = await Host.GetAsync("/api/jobs/backup");
@@ -212,7 +212,7 @@ public sealed class JobsApiSpec : ApiSpec
     {
         var definition = (await CreateAsync()).Definition;
         foreach (var i in Enumerable.Range(0, 1100))
-            Client.Keep(new JobView(definition with { Name = JobId.Of($"job-{i:0000}") }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+            Client.SetJob(new JobView(definition with { Name = JobId.Of($"job-{i:0000}") }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
 
         Assert.Equal(100, (await Host.GetAsync("/api/jobs")).Json.GetProperty("items").GetArrayLength());
         Assert.Equal(1000, (await Host.GetAsync("/api/jobs?limit=1000")).Json.GetProperty("items").GetArrayLength());

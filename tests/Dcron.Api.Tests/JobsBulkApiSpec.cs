@@ -10,47 +10,47 @@ namespace Dcron.Api.Tests;
 
 public sealed class JobsBulkApiSpec : ApiSpec
 {
-    private const string Lines = "application/x-ndjson";
+    private const string NdjsonContentType = "application/x-ndjson";
 
     [Fact]
     public async Task Reports_the_result_of_each_document()
     {
-        await Host.PutJobAsync("same", Job("same"));
-        await Host.PutJobAsync("other", Job("other", "@daily"));
+        await Host.PutJobAsync("same", JobJson("same"));
+        await Host.PutJobAsync("other", JobJson("other", "@daily"));
 
-        var answer = await ApplyAsync($"{Job("new")}\n{Job("same")}\n\n{Job("other")}\n{{\"name\":\"bad\",\"schedule\":\"61 * * * *\"}}\n[1]\n{Job("new")}\n");
+        var answer = await ApplyAsync($"{JobJson("new")}\n{JobJson("same")}\n\n{JobJson("other")}\n{{\"name\":\"bad\",\"schedule\":\"61 * * * *\"}}\n[1]\n{JobJson("new")}\n");
 
         Assert.Equal(200, answer.Status);
-        Assert.Equal(["1 new created", "2 same unchanged", "3 other changed", "4 bad refused", "5  refused", "6 new refused"], Told(answer));
+        Assert.Equal(["1 new created", "2 same unchanged", "3 other changed", "4 bad refused", "5  refused", "6 new refused"], GetResults(answer));
         Assert.Equal("""{"created":1,"changed":1,"unchanged":1,"deleted":0,"refused":3}""", answer.Json.GetProperty("summary").GetRawText());
-        Assert.Equal(["is an array, but a job document must be an object"], Problems(answer, 4));
-        Assert.Equal(["name: duplicates the name of item 1"], Problems(answer, 5));
-        Assert.Equal(2, Problems(answer, 3).Count); // An invalid schedule, and missing work.
+        Assert.Equal(["is an array, but a job document must be an object"], GetProblems(answer, 4));
+        Assert.Equal(["name: duplicates the name of item 1"], GetProblems(answer, 5));
+        Assert.Equal(2, GetProblems(answer, 3).Count); // An invalid schedule, and missing work.
         Assert.Equal("@hourly", (await Client.FindJobAsync(JobId.Of("other"), default))!.Definition.Schedule.Text);
     }
 
     [Fact]
     public async Task Accepts_a_large_JSON_array()
     {
-        var all = string.Join(",\n", Enumerable.Range(0, 2500).Select(i => Job($"job-{i}")));
+        var all = string.Join(",\n", Enumerable.Range(0, 2500).Select(i => JobJson($"job-{i}")));
 
         var answer = await ApplyAsync($"[{all}]", "application/json");
 
         Assert.Equal(2500, answer.Json.GetProperty("summary").GetProperty("created").GetInt32());
-        Assert.Equal(Enumerable.Range(0, 2500).Select(i => $"{i + 1} job-{i} created"), Told(answer));
+        Assert.Equal(Enumerable.Range(0, 2500).Select(i => $"{i + 1} job-{i} created"), GetResults(answer));
     }
 
     [Fact]
     public async Task Changes_nothing_in_a_dry_run()
     {
-        await Host.PutJobAsync("same", Job("same"));
-        await Host.PutJobAsync("other", Labelled("other", "a").Replace("@hourly", "@daily"));
-        await Host.PutJobAsync("old", Labelled("old", "a"));
+        await Host.PutJobAsync("same", JobJson("same"));
+        await Host.PutJobAsync("other", OwnedJobJson("other", "a").Replace("@hourly", "@daily"));
+        await Host.PutJobAsync("old", OwnedJobJson("old", "a"));
         var before = Client.Commands.Count;
 
-        var answer = await ApplyAsync($"{Job("new")}\n{Job("other")}\n", query: "?dryRun=true&owner=a&prune=true");
+        var answer = await ApplyAsync($"{JobJson("new")}\n{JobJson("other")}\n", query: "?dryRun=true&owner=a&prune=true");
 
-        Assert.Equal(["1 new created", "2 other changed", " old deleted"], Told(answer));
+        Assert.Equal(["1 new created", "2 other changed", " old deleted"], GetResults(answer));
         Assert.True(answer.Json.GetProperty("dryRun").GetBoolean());
         Assert.Equal(before, Client.Commands.Count);
     }
@@ -58,13 +58,13 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task Prune_deletes_only_the_omitted_jobs_of_the_given_owner()
     {
-        await Host.PutJobAsync("mine", Labelled("mine", "a"));
-        await Host.PutJobAsync("theirs", Labelled("theirs", "b"));
-        await Host.PutJobAsync("nobodys", Job("nobodys"));
+        await Host.PutJobAsync("mine", OwnedJobJson("mine", "a"));
+        await Host.PutJobAsync("theirs", OwnedJobJson("theirs", "b"));
+        await Host.PutJobAsync("nobodys", JobJson("nobodys"));
 
-        var answer = await ApplyAsync(Job("new"), query: "?owner=a&prune=true");
+        var answer = await ApplyAsync(JobJson("new"), query: "?owner=a&prune=true");
 
-        Assert.Equal(["1 new created", " mine deleted"], Told(answer));
+        Assert.Equal(["1 new created", " mine deleted"], GetResults(answer));
         Assert.Equal("a", (await Client.FindJobAsync(JobId.Of("new"), default))!.Definition.Labels["owner"]);
         Assert.Equal(["new", "nobodys", "theirs"], (await ExportAsync("")).Select(j => j.GetProperty("name").GetString()));
         Assert.Equal(["new"], (await ExportAsync("?owner=a")).Select(j => j.GetProperty("name").GetString()));
@@ -75,12 +75,12 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [InlineData("&dryRun=true")]
     public async Task Warns_of_jobs_that_cannot_run_after_the_whole_batch_is_applied(string dryRun)
     {
-        await Host.PutJobAsync("old", Labelled("old", "a"));
+        await Host.PutJobAsync("old", OwnedJobJson("old", "a"));
         await Host.PutJobAsync("theirs", """{"after":{"jobs":["old"]},"work":{"kind":"noop"}}""");
         const string report = """{"name":"report","after":{"jobs":["load","gone"]},"work":{"kind":"noop"}}""";
         const string train = """{"name":"train","schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"gpu":"a100"}}}""";
 
-        var answer = await ApplyAsync($"{report}\n{Job("load")}\n{train}", query: "?owner=a&prune=true" + dryRun);
+        var answer = await ApplyAsync($"{report}\n{JobJson("load")}\n{train}", query: "?owner=a&prune=true" + dryRun);
 
         Assert.Equal(
             [
@@ -93,34 +93,34 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task Does_not_modify_jobs_of_another_owner()
     {
-        await Host.PutJobAsync("theirs", Labelled("theirs", "b"));
-        await Host.PutJobAsync("nobodys", Job("nobodys"));
+        await Host.PutJobAsync("theirs", OwnedJobJson("theirs", "b"));
+        await Host.PutJobAsync("nobodys", JobJson("nobodys"));
 
-        var answer = await ApplyAsync($"{Job("theirs")}\n{Job("nobodys")}\n{Labelled("x", "b")}", query: "?owner=a");
+        var answer = await ApplyAsync($"{JobJson("theirs")}\n{JobJson("nobodys")}\n{OwnedJobJson("x", "b")}", query: "?owner=a");
 
-        Assert.Equal(["1 theirs refused", "2 nobodys refused", "3 x refused"], Told(answer));
-        Assert.Equal(["name: is already used by a job with owner 'b'; add the label owner=a to that job first, or use another name"], Problems(answer, 0));
-        Assert.Equal(["name: is already used by a job with no owner; add the label owner=a to that job first, or use another name"], Problems(answer, 1));
-        Assert.Equal(["labels.owner: is 'b', but the request specifies owner 'a'"], Problems(answer, 2));
+        Assert.Equal(["1 theirs refused", "2 nobodys refused", "3 x refused"], GetResults(answer));
+        Assert.Equal(["name: is already used by a job with owner 'b'; add the label owner=a to that job first, or use another name"], GetProblems(answer, 0));
+        Assert.Equal(["name: is already used by a job with no owner; add the label owner=a to that job first, or use another name"], GetProblems(answer, 1));
+        Assert.Equal(["labels.owner: is 'b', but the request specifies owner 'a'"], GetProblems(answer, 2));
     }
 
     [Fact]
     public async Task Skips_pruning_when_a_document_is_rejected()
     {
-        await Host.PutJobAsync("mine", Labelled("mine", "a"));
+        await Host.PutJobAsync("mine", OwnedJobJson("mine", "a"));
 
-        var answer = await ApplyAsync($"{Job("new")}\n{{}}", query: "?owner=a&prune=true");
+        var answer = await ApplyAsync($"{JobJson("new")}\n{{}}", query: "?owner=a&prune=true");
 
-        Assert.Equal(["1 new created", "2  refused"], Told(answer));
+        Assert.Equal(["1 new created", "2  refused"], GetResults(answer));
         Assert.NotNull(await Client.FindJobAsync(JobId.Of("mine"), default));
     }
 
     [Fact]
     public async Task Reports_partial_progress_when_the_body_has_a_syntax_error()
     {
-        var good = string.Join('\n', Enumerable.Range(0, 3000).Select(i => Job($"job-{i}")));
+        var good = string.Join('\n', Enumerable.Range(0, 3000).Select(i => JobJson($"job-{i}")));
 
-        var detail = (await ApplyAsync($"{{}}\n{good}\n{{\"name\": oops\n{Job("more")}")).AssertProblem(400, "invalid-json");
+        var detail = (await ApplyAsync($"{{}}\n{good}\n{{\"name\": oops\n{JobJson("more")}")).AssertProblem(400, "invalid-json");
 
         Assert.Contains("at line 3002, byte 10", detail, StringComparison.Ordinal);
         Assert.EndsWith(
@@ -134,7 +134,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task Stops_reading_after_too_many_rejected_documents()
     {
-        var answer = await ApplyAsync(string.Concat(Enumerable.Repeat("1\n", 10_000)) + Job("new"));
+        var answer = await ApplyAsync(string.Concat(Enumerable.Repeat("1\n", 10_000)) + JobJson("new"));
 
         Assert.Contains("The first is in item 1: is a number", answer.AssertProblem(400, "invalid-document"), StringComparison.Ordinal);
         Assert.Empty(Client.Commands);
@@ -145,13 +145,13 @@ public sealed class JobsBulkApiSpec : ApiSpec
     {
         var answer = await ApplyAsync("""{"name":"new","schedule":"@daily","work":{"kind":"noop"},"\ud800":1}""");
 
-        Assert.Equal(["has a field whose name is not valid Unicode"], Problems(answer, 0));
+        Assert.Equal(["has a field whose name is not valid Unicode"], GetProblems(answer, 0));
     }
 
     [Fact]
     public async Task Rejects_an_oversized_document()
     {
-        var answer = await ApplyAsync($"{Job("new")}\n{{\"name\":\"{new string('x', 3 * 1024 * 1024)}\"}}");
+        var answer = await ApplyAsync($"{JobJson("new")}\n{{\"name\":\"{new string('x', 3 * 1024 * 1024)}\"}}");
         answer.AssertProblem(413, "body-too-large");
     }
 
@@ -161,48 +161,48 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [InlineData("{}", "application/json", 400, "invalid-json")]
     [InlineData("[{}]", "text/plain", 415, "unsupported-media-type")]
     public async Task Rejects_an_empty_or_unsupported_body(string body, string type, int status, string kind) =>
-        (await ApplyAsync(body, type.Length == 0 ? Lines : type)).AssertProblem(status, kind);
+        (await ApplyAsync(body, type.Length == 0 ? NdjsonContentType : type)).AssertProblem(status, kind);
 
     [Theory]
     [InlineData("?prune=true")]
     [InlineData("?owner=")]
     [InlineData("?dryRun=yes")]
     [InlineData("?dryrun=true")]
-    public async Task Rejects_an_invalid_query(string query) => (await ApplyAsync(Job("new"), query: query)).AssertProblem(400, "invalid-query");
+    public async Task Rejects_an_invalid_query(string query) => (await ApplyAsync(JobJson("new"), query: query)).AssertProblem(400, "invalid-query");
 
     [Fact]
     public async Task Retries_while_no_scheduler_is_available()
     {
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         Client.Fault = new SchedulerUnavailableException("no scheduler");
-        var applying = ApplyAsync(Job("new"));
+        var applying = ApplyAsync(JobJson("new"));
         await Until.TrueAsync("something is put", () => Task.FromResult(!Client.Commands.IsEmpty));
         Client.Fault = null;
 
-        Assert.Equal(["1 new created"], Told(await WithTimeAsync(applying, clock)));
+        Assert.Equal(["1 new created"], GetResults(await AdvanceClockUntilDoneAsync(applying, clock)));
     }
 
     [Fact]
     public async Task A_retry_after_a_lost_reply_does_not_report_an_ownership_conflict()
     {
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
-        Client.LosesAnAnswer = true;
+        Client.LosesNextReply = true;
 
-        var answer = await WithTimeAsync(ApplyAsync(Job("new"), query: "?owner=a"), clock);
+        var answer = await AdvanceClockUntilDoneAsync(ApplyAsync(JobJson("new"), query: "?owner=a"), clock);
 
-        Assert.Equal(["1 new unchanged"], Told(answer));
+        Assert.Equal(["1 new unchanged"], GetResults(answer));
         Assert.Equal("a", (await Client.FindJobAsync(JobId.Of("new"), default))!.Definition.Labels["owner"]);
     }
 
     [Fact]
     public async Task An_export_can_be_applied_again_without_changes()
     {
-        await ApplyAsync(string.Join('\n', Enumerable.Range(0, 1203).Select(i => Job($"job-{i}"))));
+        await ApplyAsync(string.Join('\n', Enumerable.Range(0, 1203).Select(i => JobJson($"job-{i}"))));
 
         var answer = await Host.GetAsync("/api/jobs:export");
 
         Assert.True(answer.Status == 200, answer.Text);
-        Assert.Equal(Lines, answer.ContentType);
+        Assert.Equal(NdjsonContentType, answer.ContentType);
         var again = await ApplyAsync(answer.Text);
         Assert.Equal(1203, again.Json.GetProperty("summary").GetProperty("unchanged").GetInt32());
     }
@@ -211,8 +211,8 @@ public sealed class JobsBulkApiSpec : ApiSpec
     public async Task A_plain_export_notes_its_omissions_and_a_full_export_includes_them()
     {
         Assert.Equal(201, (await Host.SendAsync(HttpMethod.Put, "/api/calendars/holidays", """{"dates":["2026-12-25"]}""")).Status);
-        await Host.PutJobAsync("a", Job("a").Replace("\"work\"", "\"calendars\":[\"holidays\"],\"work\"", StringComparison.Ordinal));
-        await Host.PutJobAsync("b", Job("b"));
+        await Host.PutJobAsync("a", JobJson("a").Replace("\"work\"", "\"calendars\":[\"holidays\"],\"work\"", StringComparison.Ordinal));
+        await Host.PutJobAsync("b", JobJson("b"));
         await Host.SendAsync(HttpMethod.Post, "/api/jobs/b/pause", """{"reason":"it deletes too much","by":"ada"}""");
 
         await Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain");
@@ -232,7 +232,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
             plain.Headers.GetValues("X-Dcron-Note"));
         Assert.DoesNotContain("paused", plain.Text, StringComparison.Ordinal);
         Assert.False(full.Headers.Contains("X-Dcron-Note"));
-        Assert.Equal(["1  created", "2 a created", "3 b created"], Told(applied));
+        Assert.Equal(["1  created", "2 a created", "3 b created"], GetResults(applied));
         Assert.Equal("holidays", applied.Json.GetProperty("items")[0].GetProperty("calendar").GetString());
         Assert.Equal(["2026-12-25"], (await Host.GetAsync("/api/calendars/holidays")).Json.GetProperty("dates").EnumerateArray().Select(d => d.GetString()!));
         Assert.Null((await Client.FindJobAsync(JobId.Of("a"), default))!.Pause);
@@ -242,15 +242,15 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task A_pause_reason_from_an_earlier_release_survives_an_export_and_an_undo()
     {
-        await Host.PutJobAsync("old", Job("old"));
+        await Host.PutJobAsync("old", JobJson("old"));
         var job = (await Client.FindJobAsync(JobId.Of("old"), default))!;
-        Client.Keep(job with { Pause = new Pause(FakeClient.Now, "a\u001b" + new string('x', 5000)) });
+        Client.SetJob(job with { Pause = new Pause(FakeClient.Now, "a\u001b" + new string('x', 5000)) });
 
         var applied = await ApplyAsync((await Host.GetAsync("/api/jobs:export?full=true")).Text, query: "?dryRun=true");
         await Host.SendAsync(HttpMethod.Post, "/api/changes", """{"action": "resume", "jobs": ["old"]}""");
         var undone = await Host.SendAsync(HttpMethod.Post, "/api/changes/latest/undo");
 
-        Assert.Equal(["1 old unchanged"], Told(applied));
+        Assert.Equal(["1 old unchanged"], GetResults(applied));
         Assert.Equal("undone", undone.Json.GetProperty("state").GetString());
         Assert.Equal("a " + new string('x', 497) + "…", (await Client.FindJobAsync(JobId.Of("old"), default))!.Pause!.Reason);
     }
@@ -258,23 +258,23 @@ public sealed class JobsBulkApiSpec : ApiSpec
     [Fact]
     public async Task The_paused_parameter_pauses_every_applied_job()
     {
-        await Host.PutJobAsync("same", Job("same"));
+        await Host.PutJobAsync("same", JobJson("same"));
 
-        var dry = await ApplyAsync($"{Job("new")}\n{Job("same")}", query: "?paused=true&dryRun=true");
-        var answer = await ApplyAsync($"{Job("new")}\n{Job("same")}", query: "?paused=true");
+        var dry = await ApplyAsync($"{JobJson("new")}\n{JobJson("same")}", query: "?paused=true&dryRun=true");
+        var answer = await ApplyAsync($"{JobJson("new")}\n{JobJson("same")}", query: "?paused=true");
 
-        Assert.Equal(["1 new created", "2 same changed"], Told(dry));
-        Assert.Equal(Told(dry), Told(answer));
+        Assert.Equal(["1 new created", "2 same changed"], GetResults(dry));
+        Assert.Equal(GetResults(dry), GetResults(answer));
         Assert.All(Client.Projection.Current.Jobs, job => Assert.Equal("imported as paused", job.Pause?.Reason));
     }
 
     // Advances the node's fake clock until the request completes.
-    private static async Task<Answer> WithTimeAsync(Task<Answer> applying, FakeTimeProvider clock)
+    private static async Task<BufferedResponse> AdvanceClockUntilDoneAsync(Task<BufferedResponse> applying, FakeTimeProvider clock)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         while (!applying.IsCompleted)
         {
-            patience.Token.ThrowIfCancellationRequested();
+            timeout.Token.ThrowIfCancellationRequested();
             clock.Advance(TimeSpan.FromSeconds(1));
             await Task.WhenAny(applying, Task.Delay(TimeSpan.FromMilliseconds(5), TimeProvider.System));
         }
@@ -282,19 +282,19 @@ public sealed class JobsBulkApiSpec : ApiSpec
         return await applying;
     }
 
-    private static string Job(string name, string schedule = "@hourly") => $$$"""{"name":"{{{name}}}","schedule":"{{{schedule}}}","work":{"kind":"shell","command":"true"}}""";
+    private static string JobJson(string name, string schedule = "@hourly") => $$$"""{"name":"{{{name}}}","schedule":"{{{schedule}}}","work":{"kind":"shell","command":"true"}}""";
 
-    private static string Labelled(string name, string owner) => Job(name).Replace("\"work\"", $"\"labels\":{{\"owner\":\"{owner}\"}},\"work\"", StringComparison.Ordinal);
+    private static string OwnedJobJson(string name, string owner) => JobJson(name).Replace("\"work\"", $"\"labels\":{{\"owner\":\"{owner}\"}},\"work\"", StringComparison.Ordinal);
 
-    private Task<Answer> ApplyAsync(string body, string type = Lines, string query = "") =>
+    private Task<BufferedResponse> ApplyAsync(string body, string type = NdjsonContentType, string query = "") =>
         Host.SendAsync(HttpMethod.Post, "/api/jobs:apply" + query, ApiHost.Json(Encoding.UTF8.GetBytes(body), type));
 
     private async Task<IReadOnlyList<JsonElement>> ExportAsync(string query) =>
         [.. (await Host.GetAsync("/api/jobs:export" + query)).Text.Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 
-    private static IEnumerable<string> Told(Answer answer) => answer.Json.GetProperty("items").EnumerateArray().Select(i =>
+    private static IEnumerable<string> GetResults(BufferedResponse answer) => answer.Json.GetProperty("items").EnumerateArray().Select(i =>
         $"{(i.TryGetProperty("item", out var item) ? item.ToString() : "")} {i.GetProperty("job")} {i.GetProperty("result")}");
 
-    private static List<string?> Problems(Answer answer, int item) =>
+    private static List<string?> GetProblems(BufferedResponse answer, int item) =>
         [.. answer.Json.GetProperty("items")[item].GetProperty("problems").EnumerateArray().Select(p => p.GetString())];
 }

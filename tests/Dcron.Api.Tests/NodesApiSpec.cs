@@ -14,7 +14,7 @@ public sealed class NodesApiSpec : ApiSpec
     [Fact]
     public async Task Shows_a_node_with_its_running_and_armed_attempts()
     {
-        Client.Attempts["a"] = NodeAttempts.Of([Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)], 10);
+        Client.Attempts["a"] = NodeAttempts.FromAttempts([Running, new(Attempt with { Number = 2 }, AttemptState.Armed, FakeClient.Now.AddSeconds(5), null, null)], 10);
 
         var node = (await Host.GetAsync("/api/nodes/a")).Json;
 
@@ -31,7 +31,7 @@ public sealed class NodesApiSpec : ApiSpec
     [Fact]
     public async Task Drains_and_undrains_a_node()
     {
-        Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
+        Client.Attempts["a"] = NodeAttempts.FromAttempts([Running], 10);
 
         await Host.PutJobAsync("backup", """{"schedule":"@daily","work":{"kind":"noop"}}""");
         await Host.PutJobAsync("elsewhere", """{"schedule":"@daily","work":{"kind":"noop"},"target":{"tags":{"dc":"moon"}}}""");
@@ -49,12 +49,12 @@ public sealed class NodesApiSpec : ApiSpec
     [Fact]
     public async Task Drain_waits_until_the_node_has_no_attempts_left()
     {
-        Client.Attempts["a"] = NodeAttempts.Of([Running], 10);
+        Client.Attempts["a"] = NodeAttempts.FromAttempts([Running], 10);
         var draining = Host.SendAsync(HttpMethod.Post, "/api/nodes/a/drain?wait=10m");
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         clock.Advance(TimeSpan.FromSeconds(1));
 
-        Client.Attempts["a"] = NodeAttempts.Of([], 10);
+        Client.Attempts["a"] = NodeAttempts.FromAttempts([], 10);
         while (!draining.IsCompleted)
         {
             clock.Advance(TimeSpan.FromMilliseconds(500));

@@ -18,8 +18,8 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Returns_the_output_written_so_far()
     {
-        Keep(View("a", 1));
-        Write("a", 1, new OutputPart(0, "zwölf\n", 7, 0));
+        StoreExecution(CreateAttempt("a", 1));
+        WriteOutput("a", 1, new OutputPart(0, "zwölf\n", 7, 0));
 
         var answer = await Host.GetAsync(Path);
 
@@ -30,8 +30,8 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Streams_output_as_it_is_written_until_the_attempt_ends()
     {
-        Keep(View("a", 1));
-        var written = Write("a", 1);
+        StoreExecution(CreateAttempt("a", 1));
+        var written = WriteOutput("a", 1);
         using var response = await Host.Http.GetAsync(Path + "?follow=true", HttpCompletionOption.ResponseHeadersRead);
         using var reader = new StreamReader(await response.Content.ReadAsStreamAsync());
 
@@ -46,8 +46,8 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task The_event_stream_resumes_from_Last_Event_ID_and_sends_an_end_event()
     {
-        Keep(View("a", 1));
-        Write("a", 1, new OutputPart(0, "one\n", 4, 0), new OutputPart(104, "two\n", 108, 100)).Complete();
+        StoreExecution(CreateAttempt("a", 1));
+        WriteOutput("a", 1, new OutputPart(0, "one\n", 4, 0), new OutputPart(104, "two\n", 108, 100)).Complete();
 
         var answer = await Host.SendAsync(HttpMethod.Get, Path + "?follow=true", null, request =>
         {
@@ -63,7 +63,7 @@ public sealed class OutputApiSpec : ApiSpec
     public async Task Delivers_output_that_arrives_just_as_the_wait_times_out()
     {
         var written = Channel.CreateUnbounded<OutputPart>(new UnboundedChannelOptions { AllowSynchronousContinuations = true });
-        var clock = new HastyClock(() =>
+        var clock = new InstantTimerClock(() =>
         {
             written.Writer.TryWrite(new OutputPart(0, "one\n", 4, 0));
             written.Writer.TryComplete();
@@ -78,10 +78,10 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Defaults_to_the_most_recently_started_attempt()
     {
-        Keep(View("a", 1), View("b", 1), View("a", 2) with { StartedAt = FakeClient.Now.AddMinutes(1) });
-        Write("a", 1, new OutputPart(0, "first", 5, 0));
-        Write("a", 2, new OutputPart(0, "again", 5, 0));
-        Write("b", 1, new OutputPart(0, "elsewhere", 9, 0));
+        StoreExecution(CreateAttempt("a", 1), CreateAttempt("b", 1), CreateAttempt("a", 2) with { StartedAt = FakeClient.Now.AddMinutes(1) });
+        WriteOutput("a", 1, new OutputPart(0, "first", 5, 0));
+        WriteOutput("a", 2, new OutputPart(0, "again", 5, 0));
+        WriteOutput("b", 1, new OutputPart(0, "elsewhere", 9, 0));
 
         Assert.Equal("again", (await Host.GetAsync(Path)).Text);
         Assert.Equal("first", (await Host.GetAsync(Path + "?attempt=1&node=a")).Text);
@@ -91,11 +91,11 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Following_output_waits_for_the_first_attempt()
     {
-        Keep();
+        StoreExecution();
         var following = Host.GetAsync(Path + "?follow=true");
         await Task.Yield();
-        Keep(View("a", 1));
-        Write("a", 1, new OutputPart(0, "at last", 7, 0)).Complete();
+        StoreExecution(CreateAttempt("a", 1));
+        WriteOutput("a", 1, new OutputPart(0, "at last", 7, 0)).Complete();
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         while (!following.IsCompleted)
         {
@@ -109,10 +109,10 @@ public sealed class OutputApiSpec : ApiSpec
     [Fact]
     public async Task Lists_the_existing_attempts_when_the_requested_one_is_not_found()
     {
-        Keep(View("a", 1), View("b", 1));
+        StoreExecution(CreateAttempt("a", 1), CreateAttempt("b", 1));
 
         Assert.Equal($"Execution '{Id}' has no attempt 2 on node 'b': its attempts are 1 on a, 1 on b.", (await Host.GetAsync(Path + "?node=b&attempt=2")).AssertProblem(404, "attempt-not-found"));
-        Keep();
+        StoreExecution();
         Assert.EndsWith("it has no attempts yet.", (await Host.GetAsync(Path)).AssertProblem(404, "attempt-not-found"));
     }
 
@@ -126,12 +126,12 @@ public sealed class OutputApiSpec : ApiSpec
     [InlineData("tail=5", "tail")]
     public async Task Rejects_an_invalid_query(string query, string field) => (await Host.GetAsync($"{Path}?{query}")).AssertField(field, "invalid-query");
 
-    private void Keep(params AttemptView[] attempts) => Client.Executions[Id] = new ExecutionView(Id, Trigger.Schedule, 1, [.. attempts]);
+    private void StoreExecution(params AttemptView[] attempts) => Client.Executions[Id] = new ExecutionView(Id, Trigger.Schedule, 1, [.. attempts]);
 
-    private static AttemptView View(string node, int number) =>
+    private static AttemptView CreateAttempt(string node, int number) =>
         new(new AttemptId(Id, node, number), AttemptState.Running, FakeClient.Now, FakeClient.Now, null);
 
-    private ChannelWriter<OutputPart> Write(string node, int number, params OutputPart[] parts)
+    private ChannelWriter<OutputPart> WriteOutput(string node, int number, params OutputPart[] parts)
     {
         var output = Client.Outputs[new AttemptId(Id, node, number)] = Channel.CreateUnbounded<OutputPart>();
         foreach (var part in parts) output.Writer.TryWrite(part);
@@ -139,12 +139,12 @@ public sealed class OutputApiSpec : ApiSpec
     }
 
     /// <summary>Fires each timer immediately, then runs an action before the caller can observe the timeout.</summary>
-    private sealed class HastyClock(Action then) : TimeProvider
+    private sealed class InstantTimerClock(Action afterTimerFires) : TimeProvider
     {
         public override ITimer CreateTimer(TimerCallback callback, object? state, TimeSpan dueTime, TimeSpan period)
         {
             callback(state);
-            then();
+            afterTimerFires();
             return System.CreateTimer(_ => { }, null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         }
     }

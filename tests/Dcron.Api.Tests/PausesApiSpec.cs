@@ -5,7 +5,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class PausesApiSpec : ApiSpec
 {
-    private static readonly string PoolId = PauseRule.IdOf(new JobLabel("pool", "db"));
+    private static readonly string PoolId = PauseRule.GetId(new JobLabel("pool", "db"));
 
     [Fact]
     public async Task Pauses_the_jobs_of_a_label_lists_the_pause_and_lifts_it()

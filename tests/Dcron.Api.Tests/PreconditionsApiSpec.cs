@@ -88,11 +88,11 @@ public sealed class PreconditionsApiSpec : ApiSpec
     public async Task Reevaluates_the_precondition_after_a_concurrent_edit()
     {
         await Host.PutJobAsync("backup", Backup);
-        Client.Overtake = command =>
+        Client.BeforeCommand = command =>
         {
-            Client.Overtake = _ => { };
+            Client.BeforeCommand = _ => { };
             var view = Client.FindJobAsync(Job, CancellationToken.None).GetAwaiter().GetResult()!;
-            Client.Keep(view with { Revision = view.Revision + 1 });
+            Client.SetJob(view with { Revision = view.Revision + 1 });
         };
 
         Assert.Equal(200, (await SendAsync(HttpMethod.Put, "If-Match", "*")).Status);
@@ -136,7 +136,7 @@ public sealed class PreconditionsApiSpec : ApiSpec
         if (path == "/api/jobs/backup") Assert.Equal(get.ContentHeaders.ContentLength, head.ContentHeaders.ContentLength);
     }
 
-    private Task<Answer> SendAsync(HttpMethod method, string header, string value) => Host.SendAsync(
+    private Task<BufferedResponse> SendAsync(HttpMethod method, string header, string value) => Host.SendAsync(
         method, "/api/jobs/backup", method == HttpMethod.Put ? ApiHost.Json(System.Text.Encoding.UTF8.GetBytes(Backup)) : null,
         request => request.Headers.TryAddWithoutValidation(header, value));
 }

@@ -36,5 +36,5 @@ public sealed class PreviewApiSpec : ApiSpec
     [InlineData("""{"schedule": "@daily", "colour": "red"}""", "colour")]
     public async Task Rejects_an_invalid_document_and_names_the_field(string document, string field) => (await PreviewAsync(document)).AssertField(field);
 
-    private Task<Answer> PreviewAsync(string document, string query = "") => Host.SendAsync(HttpMethod.Post, "/api/preview" + query, document);
+    private Task<BufferedResponse> PreviewAsync(string document, string query = "") => Host.SendAsync(HttpMethod.Post, "/api/preview" + query, document);
 }

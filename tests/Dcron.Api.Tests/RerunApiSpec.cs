@@ -32,7 +32,7 @@ public sealed class RerunApiSpec : ApiSpec
         Assert.Empty(Client.Commands.OfType<JobCommand.Run>());
     }
 
-    private async Task<Answer> RerunAsync(RunOverrides given)
+    private async Task<BufferedResponse> RerunAsync(RunOverrides given)
     {
         await Host.PutJobAsync("purge", Job);
         Client.Executions[Failed] = new ExecutionView(Failed, Trigger.Manual, 1, []) { Outcome = Outcome.Failed, Request = new RunRequest(false, given) };

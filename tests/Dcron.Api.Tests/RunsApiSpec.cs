@@ -9,7 +9,7 @@ namespace Dcron.Api.Tests;
 
 public sealed class RunsApiSpec : ApiSpec
 {
-    private static readonly ExecutionId Open = ExecutionId.Parse("backup.20261124T070000Z");
+    private static readonly ExecutionId OpenExecutionId = ExecutionId.Parse("backup.20261124T070000Z");
 
     [Fact]
     public async Task Accepts_environment_arguments_and_force()
@@ -31,12 +31,12 @@ public sealed class RunsApiSpec : ApiSpec
     public async Task A_rerun_replaces_the_original_execution_of_the_due_time(string replaced)
     {
         await Host.PutJobAsync("backup", Backup);
-        var again = Open with { Suffix = "m1" };
-        Client.Executions[again] = new ExecutionView(again, Trigger.Backfill, 1, []) { Outcome = Outcome.Failed, Request = RunRequest.None with { InPlaceOf = Open.Suffix } };
+        var again = OpenExecutionId with { Suffix = "m1" };
+        Client.Executions[again] = new ExecutionView(again, Trigger.Backfill, 1, []) { Outcome = Outcome.Failed, Request = RunRequest.None with { InPlaceOf = OpenExecutionId.Suffix } };
 
         var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", $$"""{"inPlaceOf":"{{replaced}}"}""");
 
-        Assert.Equal((202, Open), (answer.Status, Assert.IsType<JobCommand.Run>(Client.Commands.Last()).InPlaceOf));
+        Assert.Equal((202, OpenExecutionId), (answer.Status, Assert.IsType<JobCommand.Run>(Client.Commands.Last()).InPlaceOf));
     }
 
     [Theory]
@@ -66,7 +66,7 @@ public sealed class RunsApiSpec : ApiSpec
     public async Task The_idempotency_key_determines_the_execution_id()
     {
         await Host.PutJobAsync("backup", Backup);
-        foreach (var key in (string[])["0b6a3c1e-7d1f-4c88-9c0a-000000000001", "\"0b6a3c1e-7d1f-4c88-9c0a-000000000001\"", "x"]) Assert.Equal(202, (await RunAsync(key)).Status);
+        foreach (var key in (string[])["0b6a3c1e-7d1f-4c88-9c0a-000000000001", "\"0b6a3c1e-7d1f-4c88-9c0a-000000000001\"", "x"]) Assert.Equal(202, (await RunWithKeyAsync(key)).Status);
 
         var suffixes = Client.Commands.OfType<JobCommand.Run>().Select(r => r.Suffix).ToList();
         Assert.Equal(suffixes[0], suffixes[1]);
@@ -79,14 +79,14 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("a\tb")]
     [InlineData("256")]
     public async Task Rejects_an_invalid_idempotency_key(string key) =>
-        (await RunAsync(key == "256" ? new string('a', 256) : key)).AssertProblem(400, "bad-request");
+        (await RunWithKeyAsync(key == "256" ? new string('a', 256) : key)).AssertProblem(400, "bad-request");
 
     [Fact]
     public async Task Reports_a_run_with_an_idempotency_key_as_safe_to_retry()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered. It is safe to repeat it.");
 
-        Assert.Contains("safe to repeat", (await RunAsync("k")).AssertProblem(503, "scheduler-unavailable"));
+        Assert.Contains("safe to repeat", (await RunWithKeyAsync("k")).AssertProblem(503, "scheduler-unavailable"));
     }
 
     [Theory]
@@ -96,46 +96,46 @@ public sealed class RunsApiSpec : ApiSpec
     [InlineData("""{"by":"ada","reason":"it hangs"}""", "killed by ada: it hangs")]
     public async Task Kills_an_unfinished_execution_and_returns_its_nodes(string? body, string reason)
     {
-        Keep(outcome: null);
+        StoreExecution(outcome: null);
 
-        var answer = await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill", body);
+        var answer = await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill", body);
 
         Assert.Equal((202, """{"executionId":"backup.20261124T070000Z","nodes":["n1"]}"""), (answer.Status, answer.Text));
-        Assert.Equal(new JobCommand.Kill(Open, reason), Client.Commands.Last());
+        Assert.Equal(new JobCommand.Kill(OpenExecutionId, reason), Client.Commands.Last());
     }
 
     [Fact]
     public async Task Kill_returns_404_for_an_unknown_execution_and_409_for_a_finished_one()
     {
-        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill")).AssertProblem(404, "execution-not-found");
-        Keep(Outcome.Succeeded);
+        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(404, "execution-not-found");
+        StoreExecution(Outcome.Succeeded);
 
-        Assert.Contains("ended already, as Succeeded", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill")).AssertProblem(409, "refused"));
+        Assert.Contains("ended already, as Succeeded", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill")).AssertProblem(409, "refused"));
     }
 
     [Fact]
     public async Task Refuses_a_reason_of_several_lines() =>
-        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{Open}/kill", """{"reason":"a\nb"}""")).AssertField("reason");
+        (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{OpenExecutionId}/kill", """{"reason":"a\nb"}""")).AssertField("reason");
 
     [Fact]
     public async Task Shows_the_overrides_of_an_unfinished_run()
     {
-        Keep(outcome: null);
-        Client.Executions[Open] = Client.Executions[Open] with
+        StoreExecution(outcome: null);
+        Client.Executions[OpenExecutionId] = Client.Executions[OpenExecutionId] with
         {
             Request = new RunRequest(true, new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("A", "b"), ["c"])),
         };
 
-        var json = (await Host.GetAsync($"/api/executions/{Open}")).Json;
+        var json = (await Host.GetAsync($"/api/executions/{OpenExecutionId}")).Json;
 
         Assert.True(json.GetProperty("forced").GetBoolean());
         Assert.Equal("b", json.GetProperty("environment").GetProperty("A").GetString());
         Assert.Equal("c", json.GetProperty("arguments")[0].GetString());
     }
 
-    private Task<Answer> RunAsync(string key) =>
+    private Task<BufferedResponse> RunWithKeyAsync(string key) =>
         Host.SendAsync(HttpMethod.Post, "/api/jobs/backup/run", new StringContent("{}", Encoding.UTF8, "application/json"), request => request.Headers.TryAddWithoutValidation("Idempotency-Key", key));
 
-    private void Keep(Outcome? outcome) => Client.Executions[Open] = new ExecutionView(Open, Trigger.Schedule, 1,
-        [new AttemptView(new AttemptId(Open, "n1", 1), AttemptState.Running, null, null, null)]) { Outcome = outcome };
+    private void StoreExecution(Outcome? outcome) => Client.Executions[OpenExecutionId] = new ExecutionView(OpenExecutionId, Trigger.Schedule, 1,
+        [new AttemptView(new AttemptId(OpenExecutionId, "n1", 1), AttemptState.Running, null, null, null)]) { Outcome = outcome };
 }

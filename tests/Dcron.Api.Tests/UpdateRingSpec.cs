@@ -13,14 +13,14 @@ public sealed class UpdateRingSpec
     [Fact]
     public void Numbers_updates_and_returns_those_after_a_given_number()
     {
-        Hear(1, 2, 3);
+        AddTermUpdates(1, 2, 3);
 
-        Assert.Equal(3, ring.Last);
-        Assert.Equal([1L, 2, 3], Terms(ring.After(0, 10, out var missed, out _)));
+        Assert.Equal(3, ring.LastNumber);
+        Assert.Equal([1L, 2, 3], GetTerms(ring.ReadAfter(0, 10, out var missed, out _)));
         Assert.False(missed);
-        Assert.Equal([3L], Terms(ring.After(2, 10, out _, out _)));
-        Assert.Equal([1L, 2], Terms(ring.After(0, 2, out _, out _)));
-        Assert.Empty(ring.After(3, 10, out missed, out _));
+        Assert.Equal([3L], GetTerms(ring.ReadAfter(2, 10, out _, out _)));
+        Assert.Equal([1L, 2], GetTerms(ring.ReadAfter(0, 2, out _, out _)));
+        Assert.Empty(ring.ReadAfter(3, 10, out missed, out _));
         Assert.False(missed);
     }
 
@@ -30,22 +30,22 @@ public sealed class UpdateRingSpec
     [InlineData(5, false, new long[] { 6 })]
     public void Reports_missed_updates_after_they_are_overwritten(long after, bool misses, long[] rest)
     {
-        Hear(1, 2, 3);
-        Hear(4, 5, 6);
+        AddTermUpdates(1, 2, 3);
+        AddTermUpdates(4, 5, 6);
 
-        Assert.Equal(rest, Terms(ring.After(after, 10, out var missed, out _)));
+        Assert.Equal(rest, GetTerms(ring.ReadAfter(after, 10, out var missed, out _)));
         Assert.Equal(misses, missed);
     }
 
     [Fact]
     public void Signals_waiting_readers_when_an_update_arrives()
     {
-        ring.After(0, 10, out _, out var changed);
+        ring.ReadAfter(0, 10, out _, out var changed);
         Assert.False(changed.IsCompleted);
 
-        Hear(1);
+        AddTermUpdates(1);
         Assert.True(changed.IsCompletedSuccessfully);
-        ring.After(1, 10, out _, out changed);
+        ring.ReadAfter(1, 10, out _, out changed);
         Assert.False(changed.IsCompleted);
     }
 
@@ -58,9 +58,9 @@ public sealed class UpdateRingSpec
     [InlineData("g-1x", null)]
     [InlineData("g-99999999999999999999", null)]
     [InlineData("", null)]
-    public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) => Assert.Equal(place, EventPlace.Read("g", text));
+    public void Parses_only_valid_event_ids_of_its_own_generation(string text, long? place) => Assert.Equal(place, EventPosition.Read("g", text));
 
-    private void Hear(params long[] terms) => ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));
+    private void AddTermUpdates(params long[] terms) => ring.Add(new UpdateBatch([.. terms.Select(t => new Update.TermBegan(Noon, t, "n1"))]));
 
-    private static IEnumerable<long> Terms(IEnumerable<NumberedUpdate> found) => found.Select(f => ((Update.TermBegan)f.Update).Term);
+    private static IEnumerable<long> GetTerms(IEnumerable<NumberedUpdate> found) => found.Select(f => ((Update.TermBegan)f.Update).Term);
 }

@@ -20,10 +20,10 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [InlineData("crontab export")]
     public async Task Exports_omit_watched_jobs_with_a_warning(string command)
     {
-        KeepWatched();
-        KeepNative("ordinary");
+        StoreWatchedJob();
+        StoreNativeJob("ordinary");
 
-        var run = await DcronAsync(command);
+        var run = await RunCliAsync(command);
 
         Assert.Contains("ordinary", run.Out);
         Assert.DoesNotContain("php", run.Out);
@@ -38,9 +38,9 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [InlineData("job backfill php --from 2026-11-20T00:00:00Z --to 2026-11-21T00:00:00Z --dry-run", 1)]
     public async Task Commands_show_the_file_line_and_node_of_a_watched_job(string command, int exitCode)
     {
-        KeepWatched();
+        StoreWatchedJob();
 
-        var run = await DcronAsync(command);
+        var run = await RunCliAsync(command);
 
         Assert.Contains(Source, run.Out + run.Error);
         Assert.Equal(exitCode, run.ExitCode);
@@ -49,7 +49,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_prune_keeps_watched_jobs_of_the_same_owner()
     {
-        KeepWatched();
+        StoreWatchedJob();
 
         await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?owner=web&prune=true", """[{"name":"new","schedule":"@daily","work":{"kind":"noop"}}]""");
 
@@ -59,7 +59,7 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_dry_run_rejects_an_edit_and_a_copy()
     {
-        var document = JobDocument.ToJson(KeepWatched().Definition);
+        var document = JobDocument.ToJson(StoreWatchedJob().Definition);
         var copy = document.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
 
         var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?dryRun=true", $"[{document},{copy}]");
@@ -72,17 +72,17 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     public async Task A_job_can_depend_only_on_a_once_line()
     {
         const string Dependent = """{"after":{"jobs":["php"]},"work":{"kind":"noop"}}""";
-        KeepWatched();
+        StoreWatchedJob();
         Assert.Contains($"({Source}); dependent jobs require '# dcron: once'", (await Host.PutJobAsync("next", Dependent)).AssertProblem(409, "refused"));
 
-        KeepWatched(once: true);
+        StoreWatchedJob(once: true);
         Assert.Equal(201, (await Host.PutJobAsync("next", Dependent)).Status);
     }
 
     [Fact]
     public async Task Dkron_clients_can_toggle_but_neither_save_nor_copy()
     {
-        KeepWatched();
+        StoreWatchedJob();
         var copy = (await GetAsync("/v1/jobs/php")).Text.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
 
         Assert.Contains($"defined by {Source}", (await PostAsync("/v1/jobs", copy)).Text);
@@ -96,8 +96,8 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_Dkron_restore_creates_only_the_other_jobs()
     {
-        KeepWatched();
-        KeepNative("ordinary");
+        StoreWatchedJob();
+        StoreNativeJob("ordinary");
         using var form = new MultipartFormDataContent { { new StringContent((await GetAsync("/v1/jobs")).Text), "file", "backup.json" } };
         Client.Clear();
 
@@ -108,15 +108,15 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [Fact]
     public async Task Doctor_status_and_the_badge_show_a_node_that_is_up_but_does_not_report()
     {
-        var job = KeepWatched();
-        Assert.DoesNotContain("not reported", (await DcronAsync("doctor")).Out);
-        Assert.DoesNotContain("not reported", (await DcronAsync("status")).Out);
+        var job = StoreWatchedJob();
+        Assert.DoesNotContain("not reported", (await RunCliAsync("doctor")).Out);
+        Assert.DoesNotContain("not reported", (await RunCliAsync("status")).Out);
 
-        Client.Keep(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
+        Client.SetJob(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
 
-        Assert.Matches("reports +warning +php.*: not reported yet by node a", (await DcronAsync("doctor")).Out);
-        Assert.Contains("reports: php", (await DcronAsync("status")).Out);
-        Assert.Contains("crontab: not reported yet by node a", (await DcronAsync("job show php")).Out);
+        Assert.Matches("reports +warning +php.*: not reported yet by node a", (await RunCliAsync("doctor")).Out);
+        Assert.Contains("reports: php", (await RunCliAsync("status")).Out);
+        Assert.Contains("crontab: not reported yet by node a", (await RunCliAsync("job show php")).Out);
         Assert.Contains("1 of 1 unreported", (await GetAsync("/api/badge")).Text);
     }
 
@@ -124,13 +124,13 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     public async Task Every_view_shows_a_job_problem_until_it_is_resolved()
     {
         const string Cause = "/etc/cron.d/php: insecure mode";
-        var job = KeepWatched();
+        var job = StoreWatchedJob();
         (Client.Nodes, Client.Stalls) = ([Client.Nodes[0]], []);
         foreach (var problem in new[] { new JobProblem(MissReason.LineInactive, Cause), null })
         {
-            Client.Keep(job with { Problem = problem });
-            var (doctor, status) = (await DcronAsync("doctor"), await DcronAsync("status"));
-            string[] views = [doctor.Out, status.Out, (await DcronAsync("job list --blocked")).Out, (await DcronAsync("job why php")).Out];
+            Client.SetJob(job with { Problem = problem });
+            var (doctor, status) = (await RunCliAsync("doctor"), await RunCliAsync("status"));
+            string[] views = [doctor.Out, status.Out, (await RunCliAsync("job list --blocked")).Out, (await RunCliAsync("job why php")).Out];
 
             Assert.All(views, view => Assert.Equal(problem is not null, view.Contains(Cause, StringComparison.Ordinal)));
             Assert.Equal(problem is null ? (0, 0) : (1, 1), (doctor.ExitCode, status.ExitCode));
@@ -143,26 +143,26 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     [Fact]
     public async Task Reset_clock_is_sent_only_to_the_jobs_that_a_wrong_clock_has_stopped()
     {
-        KeepNative("fine");
-        Client.Keep(KeepWatched() with { Problem = new JobProblem(MissReason.ClockSetBack, "the clock was set back") });
+        StoreNativeJob("fine");
+        Client.SetJob(StoreWatchedJob() with { Problem = new JobProblem(MissReason.ClockSetBack, "the clock was set back") });
         Client.Reply = new JobReply.Accepted(JobChange.Updated, 1, []);
 
-        Assert.Contains("run 'dcron cluster reset-clock'", (await DcronAsync("doctor")).Out);
-        Assert.Equal("reset php\n", (await DcronAsync("cluster reset-clock")).Out);
+        Assert.Contains("run 'dcron cluster reset-clock'", (await RunCliAsync("doctor")).Out);
+        Assert.Equal("reset php\n", (await RunCliAsync("cluster reset-clock")).Out);
         Assert.IsType<JobCommand.ResetClock>(Assert.Single(Client.Commands));
     }
 
     [Fact]
     public async Task The_blocked_jobs_are_the_enabled_ones_that_cannot_run_or_are_unreported()
     {
-        var line = KeepWatched();
-        Client.Keep(line with { Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } } });
-        KeepNative("fine");
-        KeepNative("orphan", job => job with { Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All) });
-        var homeless = KeepNative("homeless", job => job with { Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") } });
-        Client.Keep(homeless with { Definition = homeless.Definition with { Name = JobId.Of("paused") }, Pause = new Pause(line.Cursor, "") });
+        var line = StoreWatchedJob();
+        Client.SetJob(line with { Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } } });
+        StoreNativeJob("fine");
+        StoreNativeJob("orphan", job => job with { Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All) });
+        var homeless = StoreNativeJob("homeless", job => job with { Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") } });
+        Client.SetJob(homeless with { Definition = homeless.Definition with { Name = JobId.Of("paused") }, Pause = new Pause(line.Cursor, "") });
 
-        Assert.Equal("homeless\norphan\nphp\n", (await DcronAsync("job list --blocked -o name")).Out);
+        Assert.Equal("homeless\norphan\nphp\n", (await RunCliAsync("job list --blocked -o name")).Out);
     }
 
     [Fact]
@@ -170,18 +170,18 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     {
         Client.Nodes = [.. Client.Nodes.Select(node => node with { Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute") })];
         using var access = new CallerContext(new AccessSettings(Required: true), Client.Tokens.Copy, Client.Tokens.Clock);
-        access.Enter(new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]), "127.0.0.1", "ui");
+        access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]), "127.0.0.1", "ui");
         var (limited, cancel) = (new GuardedClient(Client, Client.Projection, Client.Projection, access), TestContext.Current.CancellationToken);
 
-        Assert.Matches("(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7", (await DcronAsync("doctor")).Out);
-        Assert.Contains("/etc/cron.d/a:7", (await DcronAsync("node show a")).Out);
+        Assert.Matches("(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7", (await RunCliAsync("doctor")).Out);
+        Assert.Contains("/etc/cron.d/a:7", (await RunCliAsync("node show a")).Out);
         Assert.Empty((await limited.ListNodesAsync(cancel))[0].Problems);
         Assert.Empty((await limited.ShowClusterAsync(cancel)).Members[0].Problems);
     }
 
-    private Task<CliRun> DcronAsync(string command) => CliRun.OfAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunCliAsync(string command) => CliRun.RunAsync(command.Split(' '), endpointVariable: Host.Http.BaseAddress!.ToString());
 
-    private JobView KeepWatched(bool once = false) => KeepNative("php", job => job with
+    private JobView StoreWatchedJob(bool once = false) => StoreNativeJob("php", job => job with
     {
         Labels = job.Labels.Add("owner", "web"),
         Crontab = new CrontabSource { File = "/etc/cron.d/php", Line = 3, Key = "k", Digest = "d", Nodes = ["a"], IsLocal = !once },

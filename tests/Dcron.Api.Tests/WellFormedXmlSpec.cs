@@ -22,7 +22,7 @@ public sealed class WellFormedXmlSpec : ApiSpec
     [InlineData(0)]
     public void A_template_replaces_characters_that_are_invalid_in_XML(int character)
     {
-        var body = DkronTemplate.Parse("<a>{{ .Output }}</a>").Fill(_ => $"<é\U0001F600{(char)character}", "html");
+        var body = DkronTemplate.Parse("<a>{{ .Output }}</a>").Render(_ => $"<é\U0001F600{(char)character}", "html");
 
         Assert.Equal("<é\U0001F600\uFFFD", XDocument.Parse(body).Root!.Value);
     }

@@ -10,7 +10,7 @@ public sealed class WhyApiSpec : ApiSpec
     public async Task Returns_the_current_blockers_and_the_outcomes_of_past_due_times()
     {
         await Host.PutJobAsync("backup", Nightly);
-        Client.Why = job => new WhyAnswer(job, FakeClient.Now.AddHours(20), ["It is paused."], [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]);
+        Client.CreateWhyAnswer = job => new WhyAnswer(job, FakeClient.Now.AddHours(20), ["It is paused."], [new AccountingEntry(FakeClient.Now, "Skipped", "The job was paused", null, null)]);
 
         var answer = await Host.GetAsync("/api/jobs/backup/why");
 
@@ -20,20 +20,20 @@ public sealed class WhyApiSpec : ApiSpec
             "items":[{"due":"2026-11-24T07:00:00Z","suffix":"","outcome":"Skipped","reason":"The job was paused","node":null,"executionId":null,"startedAt":null,"late":null,"decidedAt":null,"candidates":null}]}
             """.ReplaceLineEndings(""),
             answer.Text);
-        Assert.Equal(new WhyQuestion(null, null, null), Client.Question);
+        Assert.Equal(new WhyQuestion(null, null, null), Client.LastWhyQuestion);
     }
 
     [Fact]
     public async Task Explains_why_nothing_was_due_at_a_given_time()
     {
         await Host.PutJobAsync("backup", Nightly);
-        Client.Why = job => new WhyAnswer(job, null, [], []) { At = FakeClient.Now, NothingDue = ["It did not exist."] };
+        Client.CreateWhyAnswer = job => new WhyAnswer(job, null, [], []) { At = FakeClient.Now, NothingDue = ["It did not exist."] };
 
         var answer = await Host.GetAsync("/api/jobs/backup/why?at=2026-11-24T08:00:00%2B01:00");
 
         Assert.Equal("2026-11-24T07:00:00Z", answer.Json.GetProperty("at").GetString());
         Assert.Equal("It did not exist.", answer.Json.GetProperty("nothingDue")[0].GetString());
-        Assert.Equal(FakeClient.Now, Client.Question!.At);
+        Assert.Equal(FakeClient.Now, Client.LastWhyQuestion!.At);
     }
 
     [Theory]
@@ -52,7 +52,7 @@ public sealed class WhyApiSpec : ApiSpec
     public async Task Rejects_an_oversized_range_and_an_unknown_or_invalid_job()
     {
         await Host.PutJobAsync("backup", Nightly);
-        Client.LongestAccount = TimeSpan.FromHours(3);
+        Client.MaxAccountingRange = TimeSpan.FromHours(3);
 
         (await Host.GetAsync("/api/jobs/backup/why?from=2026-11-23T07:00:00Z&to=2026-11-24T07:00:00Z")).AssertField("from", "invalid-query");
         (await Host.GetAsync("/api/jobs/other/why")).AssertProblem(404, "job-not-found");

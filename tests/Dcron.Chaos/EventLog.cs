@@ -9,7 +9,7 @@ internal sealed class EventLog : IDisposable
     /// <param name="path">Null to keep the log in memory only.</param>
     public EventLog(string? path = null) => file = path is null ? null : new StreamWriter(path) { AutoFlush = true };
 
-    public void Note(string text)
+    public void Write(string text)
     {
         var at = TimeProvider.System.GetUtcNow();
         lock (lines)
@@ -19,7 +19,7 @@ internal sealed class EventLog : IDisposable
         }
     }
 
-    public IReadOnlyList<string> Around(DateTimeOffset at, TimeSpan distance)
+    public IReadOnlyList<string> GetLinesAround(DateTimeOffset at, TimeSpan distance)
     {
         lock (lines) return [.. lines.Where(l => (l.At - at).Duration() <= distance).Select(l => $"{l.At:HH:mm:ss.fff} {l.Text}")];
     }

@@ -35,27 +35,27 @@ internal sealed record Options
     /// <summary>The faults to inject, or null for every fault that this machine supports.</summary>
     public IReadOnlyList<string>? Only { get; init; }
 
-    public bool Together { get; init; }
+    public bool SchedulersExecute { get; init; }
 
     /// <summary>Faults overlap, and ended processes restart immediately.</summary>
     public bool Storm { get; init; }
 
     public bool Loopback { get; init; }
 
-    public bool Open { get; init; }
+    public bool WithoutTls { get; init; }
 
     public bool Crontabs { get; init; } = true;
 
-    public bool Keep { get; init; }
+    public bool KeepLogs { get; init; }
 
     /// <summary>The value of dcron.executor.orphans on all nodes.</summary>
     public string Orphans { get; init; } = "adopt";
 
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
-    public string Repeat => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
+    public string ReproductionCommand => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
         + (Only is null ? "" : $" --only {string.Join(',', Only.DefaultIfEmpty("none"))}")
-        + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}"
+        + $"{(SchedulersExecute ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(WithoutTls ? " --open" : "")}"
         + (Crontabs ? "" : " --no-crontabs");
 
     /// <exception cref="FormatException">An option is unknown or has an invalid value. The message names the option.</exception>
@@ -67,18 +67,18 @@ internal sealed record Options
             var name = arguments[i];
             options = name switch
             {
-                "--together" => options with { Together = true },
+                "--together" => options with { SchedulersExecute = true },
                 "--storm" => options with { Storm = true, Only = options.Only ?? ["kill", "crash", "stop", "cut"] },
                 "--loopback" => options with { Loopback = true },
                 "--no-crontabs" => options with { Crontabs = false },
-                "--open" => options with { Open = true },
-                "--keep" => options with { Keep = true },
-                "--minutes" => options with { Minutes = Number(name, Value(), 0.1, 24 * 60) },
-                "--seed" => options with { Seed = (int)Number(name, Value(), 0, int.MaxValue) },
-                "--jobs" => options with { Jobs = (int)Number(name, Value(), 1, 5000) },
-                "--store" => options with { Store = OneOf(name, Value(), ["etcd", "postgresql"]) },
-                "--only" => options with { Only = [.. Value().Split(',').Where(f => f != "none").Select(f => OneOf(name, f, faults))] },
-                "--orphans" => options with { Orphans = OneOf(name, Value(), ["adopt", "kill"]) },
+                "--open" => options with { WithoutTls = true },
+                "--keep" => options with { KeepLogs = true },
+                "--minutes" => options with { Minutes = ParseNumber(name, Value(), 0.1, 24 * 60) },
+                "--seed" => options with { Seed = (int)ParseNumber(name, Value(), 0, int.MaxValue) },
+                "--jobs" => options with { Jobs = (int)ParseNumber(name, Value(), 1, 5000) },
+                "--store" => options with { Store = ParseChoice(name, Value(), ["etcd", "postgresql"]) },
+                "--only" => options with { Only = [.. Value().Split(',').Where(f => f != "none").Select(f => ParseChoice(name, f, faults))] },
+                "--orphans" => options with { Orphans = ParseChoice(name, Value(), ["adopt", "kill"]) },
                 "--dcrond" => options with { Dcrond = Value() },
                 _ => throw new FormatException($"{name} is no option of chaos."),
             };
@@ -89,11 +89,11 @@ internal sealed record Options
         return options;
     }
 
-    internal static double Number(string name, string text, double least, double most) =>
+    internal static double ParseNumber(string name, string text, double least, double most) =>
         double.TryParse(text, out var number) && number >= least && number <= most
             ? number
             : throw new FormatException($"{name} {text}: expected a number from {least} to {most}.");
 
-    internal static string OneOf(string name, string text, IReadOnlyList<string> allowed) =>
+    internal static string ParseChoice(string name, string text, IReadOnlyList<string> allowed) =>
         allowed.Contains(text) ? text : throw new FormatException($"{name} {text}: expected one of {string.Join(", ", allowed)}.");
 }

@@ -1,13 +1,13 @@
 using System.Runtime.InteropServices;
 using Dcron.Chaos;
 using Dcron.Chaos.Checker;
+using Dcron.Chaos.Failover;
 using Dcron.Chaos.Nemesis;
-using Dcron.Chaos.Takeover;
 
 using var stop = new CancellationTokenSource();
 using var interrupted = PosixSignalRegistration.Create(PosixSignal.SIGINT, Stop);
 using var terminated = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop);
-if (args is ["takeover", .. var rest]) return await TakeoverCommand.RunAsync(rest, Say, stop.Token);
+if (args is ["takeover", .. var rest]) return await FailoverCommand.RunAsync(rest, Log, stop.Token);
 
 Options options;
 try
@@ -26,27 +26,27 @@ catch (FormatException e)
     return 64;
 }
 
-Console.WriteLine($"chaos: seed {options.Seed}; again: {options.Repeat}");
+Console.WriteLine($"chaos: seed {options.Seed}; again: {options.ReproductionCommand}");
 
-await using var run = new Run(options, Say);
+await using var run = new Run(options, Log);
 try
 {
-    var evidence = await run.GoAsync(stop.Token);
-    var violations = Verdict.Of(evidence);
+    var evidence = await run.ExecuteAsync(stop.Token);
+    var violations = Verdict.FindViolations(evidence);
     Report.Write(Console.WriteLine, evidence, violations, run);
-    Console.WriteLine($"again      {options.Repeat}");
+    Console.WriteLine($"again      {options.ReproductionCommand}");
     if (violations.Count > 0)
     {
-        Console.WriteLine($"logs       {run.Folder}");
+        Console.WriteLine($"logs       {run.OutputDirectory}");
         return 1;
     }
 
-    if (!options.Keep) Directory.Delete(run.Folder, recursive: true);
+    if (!options.KeepLogs) Directory.Delete(run.OutputDirectory, recursive: true);
     return 0;
 }
 catch (ClusterBrokenException e)
 {
-    Console.WriteLine($"violation: {e.Message}\nagain      {options.Repeat}\nlogs       {run.Folder}");
+    Console.WriteLine($"violation: {e.Message}\nagain      {options.ReproductionCommand}\nlogs       {run.OutputDirectory}");
     return 1;
 }
 catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -56,13 +56,13 @@ catch (OperationCanceledException) when (stop.IsCancellationRequested)
 }
 catch (ChaosException e)
 {
-    Console.Error.WriteLine($"chaos could not run: {e.Message}\nlogs: {run.Folder}");
+    Console.Error.WriteLine($"chaos could not run: {e.Message}\nlogs: {run.OutputDirectory}");
     return 2;
 }
 catch (Exception e)
 {
     // An unhandled exception would end the process without cleaning up the run.
-    Console.Error.WriteLine($"chaos could not run, by a fault of its own: {e}\nlogs: {run.Folder}");
+    Console.Error.WriteLine($"chaos could not run, by a fault of its own: {e}\nlogs: {run.OutputDirectory}");
     return 2;
 }
 
@@ -72,4 +72,4 @@ void Stop(PosixSignalContext context)
     stop.Cancel();
 }
 
-static void Say(string line) => Console.WriteLine($"{TimeProvider.System.GetLocalNow():HH:mm:ss} {line}");
+static void Log(string line) => Console.WriteLine($"{TimeProvider.System.GetLocalNow():HH:mm:ss} {line}");

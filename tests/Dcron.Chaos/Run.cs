@@ -1,126 +1,126 @@
 using System.Net;
 using System.Text.Json.Nodes;
 using Dcron.Chaos.Checker;
+using Dcron.Chaos.Failover;
 using Dcron.Chaos.Nemesis;
 using Dcron.Chaos.Operation;
-using Dcron.Chaos.Takeover;
 using Dcron.Chaos.Topology;
 using Dcron.Chaos.Workload;
 
 namespace Dcron.Chaos;
 
 /// <summary>One chaos run, from creating the machines to collecting the evidence. Disposing it removes everything except the logs.</summary>
-internal sealed class Run(Options options, Action<string> say) : IAsyncDisposable
+internal sealed class Run(Options options, Action<string> log) : IAsyncDisposable
 {
     // Counted from when all nodes are back, so it needs no allowance for the return grace.
-    private static readonly TimeSpan SettleWithin = TimeSpan.FromSeconds(90);
+    private static readonly TimeSpan SettleTimeout = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan AfterEnd = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan Tick = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan QuietPeriod = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ProgressInterval = TimeSpan.FromSeconds(10);
 
-    private readonly Site site = new(options.Store, options.Dcrond, options.Loopback, say);
+    private readonly ChaosEnvironment site = new(options.Store, options.Dcrond, options.Loopback, log);
     private ApiClient? api;
     private DateTimeOffset end;
 
     /// <summary>The directory for logs, ledgers and the report.</summary>
-    public string Folder { get; } = Path.GetFullPath(Path.Combine("artifacts", "chaos", $"{options.Seed}"));
+    public string OutputDirectory { get; } = Path.GetFullPath(Path.Combine("artifacts", "chaos", $"{options.Seed}"));
 
     public IReadOnlyCollection<string> SchedulerNodes => [.. site.Cluster.SchedulerNodes.Select(n => n.Name)];
 
-    public EventLog Faulted { get; private set; } = new();
+    public EventLog FaultLog { get; private set; } = new();
 
-    public EventLog Asked { get; private set; } = new();
+    public EventLog ClientLog { get; private set; } = new();
 
     /// <exception cref="ChaosException">The run cannot be set up on this machine.</exception>
-    public async Task<Evidence> GoAsync(CancellationToken stop)
+    public async Task<Evidence> ExecuteAsync(CancellationToken stop)
     {
-        if (Directory.Exists(Folder)) Directory.Delete(Folder, recursive: true);
-        var logs = Directory.CreateDirectory(Path.Combine(Folder, "logs")).FullName;
-        (Faulted, Asked) = (new EventLog(Path.Combine(Folder, "nemesis.log")), new EventLog(Path.Combine(Folder, "client.log")));
+        if (Directory.Exists(OutputDirectory)) Directory.Delete(OutputDirectory, recursive: true);
+        var logs = Directory.CreateDirectory(Path.Combine(OutputDirectory, "logs")).FullName;
+        (FaultLog, ClientLog) = (new EventLog(Path.Combine(OutputDirectory, "nemesis.log")), new EventLog(Path.Combine(OutputDirectory, "client.log")));
 
-        var layout = options.Storm ? Layout.Mixed : Layout.Apart(executors: 5) with { SchedulersExecute = options.Together };
-        layout = layout with { Tls = !options.Open, Orphans = options.Orphans, Crontabs = Lines };
-        var fakeTime = await site.BuildAsync(layout, logs, Wants("clock"), Faulted);
+        var layout = options.Storm ? Layout.Mixed : Layout.WithDedicatedExecutors(executors: 5) with { SchedulersExecute = options.SchedulersExecute };
+        layout = layout with { Tls = !options.WithoutTls, Orphans = options.Orphans, Crontabs = WatchedCrontabs };
+        var fakeTime = await site.BuildAsync(layout, logs, IsFaultSelected("clock"), FaultLog);
         api = new ApiClient(site.Cluster);
         await site.StartAsync(api.Http, stop);
         var nodes = (await api.GetAsync("api/nodes"))!.Value.GetProperty("items").EnumerateArray();
         var linked = nodes.Where(n => n.TryGetProperty("linked", out _)).Select(n => n.GetProperty("name").GetString());
-        say($"{(options.Open ? "no TLS" : "TLS")}; orphans = {options.Orphans}; linked executors: {string.Join(' ', linked)}");
-        var arena = new Arena(site.Cluster, site.Store, site.Network, api, Faulted) { IsStorm = options.Storm, Folder = Folder };
-        return await TroubleAsync(arena, FaultsHere(site.Network, fakeTime), stop);
+        log($"{(options.WithoutTls ? "no TLS" : "TLS")}; orphans = {options.Orphans}; linked executors: {string.Join(' ', linked)}");
+        var arena = new FaultContext(site.Cluster, site.Store, site.Network, api, FaultLog) { IsStorm = options.Storm, RunDirectory = OutputDirectory };
+        return await RunWorkloadWithFaultsAsync(arena, GetAvailableFaults(site.Network, fakeTime), stop);
     }
 
     public async ValueTask DisposeAsync()
     {
         await site.DisposeAsync();
         api?.Dispose();
-        Faulted.Dispose();
-        Asked.Dispose();
+        FaultLog.Dispose();
+        ClientLog.Dispose();
     }
 
-    private bool Adopts => options.Orphans == "adopt";
+    private bool IsAdoptionEnabled => options.Orphans == "adopt";
 
-    private Crontabs? Lines => options.Crontabs ? new(Path.Combine(Folder, "crontabs")) : null;
+    private Crontabs? WatchedCrontabs => options.Crontabs ? new(Path.Combine(OutputDirectory, "crontabs")) : null;
 
-    private bool Wants(string fault) => options.Only?.Contains(fault) ?? true;
+    private bool IsFaultSelected(string fault) => options.Only?.Contains(fault) ?? true;
 
-    private IReadOnlyList<Fault> FaultsHere(INetwork network, string? fakeTime)
+    private IReadOnlyList<Fault> GetAvailableFaults(INetwork network, string? fakeTime)
     {
-        var can = new HashSet<string>(network.Faults);
-        if (network.IsReal) can.Add("real");
-        if (Adopts) can.Add("adopt");
-        if (fakeTime is not null) can.Add("clock");
-        List<Fault> possible = [.. Faults.All.Where(f => Wants(f.Kind) && (f.Needs is null || can.Contains(f.Needs)))];
-        say($"faults: {string.Join(' ', possible.Select(f => f.Kind).DefaultIfEmpty("none"))}");
+        var capabilities = new HashSet<string>(network.Faults);
+        if (network.UsesNamespaces) capabilities.Add("real");
+        if (IsAdoptionEnabled) capabilities.Add("adopt");
+        if (fakeTime is not null) capabilities.Add("clock");
+        List<Fault> possible = [.. Faults.All.Where(f => IsFaultSelected(f.Kind) && (f.RequiredCapability is null || capabilities.Contains(f.RequiredCapability)))];
+        log($"faults: {string.Join(' ', possible.Select(f => f.Kind).DefaultIfEmpty("none"))}");
         return possible;
     }
 
-    private async Task<Evidence> TroubleAsync(Arena arena, IReadOnlyList<Fault> faults, CancellationToken stop)
+    private async Task<Evidence> RunWorkloadWithFaultsAsync(FaultContext arena, IReadOnlyList<Fault> faults, CancellationToken stop)
     {
-        var ledger = new Ledger(Path.Combine(Folder, "ledger"));
-        var requests = new Requests(api!, Asked);
+        var ledger = new Ledger(Path.Combine(OutputDirectory, "ledger"));
+        var requests = new Requests(api!, ClientLog);
         var client = new Operator(api!, requests, ledger, options.Seed);
         var began = TimeProvider.System.GetUtcNow();
-        say($"all nodes are up; putting {options.Jobs} jobs");
-        var mix = Mix.Draw(options.Jobs, options.Seed);
+        log($"all nodes are up; putting {options.Jobs} jobs");
+        var mix = Mix.Generate(options.Jobs, options.Seed);
         await client.PutAllAsync(mix, stop);
         await Wait.ForAsync(WarmUp, stop);
 
-        say($"{options.Minutes} minutes of faults");
+        log($"{options.Minutes} minutes of faults");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(TimeSpan.FromMinutes(options.Minutes));
-        var handouts = new HandoutWatch(site.Cluster, api!.Http);
+        var handouts = new ArmedAttemptWatcher(site.Cluster, api!.Http);
         await Task.WhenAll(
-            new FaultLoop(arena, faults, options.Seed).RageAsync(over.Token), client.WorkAsync(over.Token),
-            new Foreman(requests, options.Seed, arena.JobFaultLock).WorkAsync(over.Token),
-            Lines?.RedeployAsync(options.Seed, over.Token) ?? Task.CompletedTask,
+            new FaultLoop(arena, faults, options.Seed).RunAsync(over.Token), client.RunRandomActionsAsync(over.Token),
+            new GroupPauser(requests, options.Seed, arena.JobFaultLock).RunAsync(over.Token),
+            WatchedCrontabs?.RedeployAsync(options.Seed, over.Token) ?? Task.CompletedTask,
             ReportProgressAsync(arena, ledger, over.Token), handouts.WatchAsync(over.Token));
         stop.ThrowIfCancellationRequested();
         await SettleAsync(client, ledger, stop);
-        var evidence = await GatherAsync(mix, began, stop) with
+        var evidence = await CollectEvidenceAsync(mix, began, stop) with
         {
             Ledger = ledger.Read(), Calls = requests.Calls, Deaths = site.Cluster.Deaths, Shifts = arena.Shifts, Faults = arena.Spans,
-            Lives = site.Cluster.Lives, Terms = ReadTerms(began), Handouts = handouts.Seen, Probes = arena.Probes,
-            ReturnGrace = Adopts ? Survival.ReturnGrace : null,
+            Lives = site.Cluster.Lives, Terms = ReadTerms(began), ArmedNodes = handouts.ArmedNodes, Probes = arena.Probes,
+            ReturnGrace = IsAdoptionEnabled ? Survival.ReturnGrace : null,
         };
-        var survivors = new CaseFile(evidence).Survival.Protected.Select(start => start.Execution).Distinct();
-        return evidence with { Outputs = await new Collector(api!).OutputsAsync(survivors) };
+        var survivors = new EvidenceIndex(evidence).Survival.ProtectedCommands.Select(start => start.Execution).Distinct();
+        return evidence with { Outputs = await new Collector(api!).GetOutputsAsync(survivors) };
     }
 
     private List<TermBegan> ReadTerms(DateTimeOffset near) =>
-        [.. site.Cluster.SchedulerNodes.SelectMany(n => NodeLog.Terms(NodeLog.Parse(n.Name, File.ReadLines(Path.Combine(Folder, "logs", $"{n.Name}.log")), near))).OrderBy(t => t.At)];
+        [.. site.Cluster.SchedulerNodes.SelectMany(n => NodeLog.FindTerms(NodeLog.Parse(n.Name, File.ReadLines(Path.Combine(OutputDirectory, "logs", $"{n.Name}.log")), near))).OrderBy(t => t.At)];
 
-    private async Task ReportProgressAsync(Arena arena, Ledger ledger, CancellationToken stop)
+    private async Task ReportProgressAsync(FaultContext arena, Ledger ledger, CancellationToken stop)
     {
         var began = TimeProvider.System.GetUtcNow();
         var before = ledger.CountStarts();
         while (!stop.IsCancellationRequested)
         {
-            await Wait.ForAsync(Tick, stop);
+            await Wait.ForAsync(ProgressInterval, stop);
             var now = ledger.CountStarts();
-            var scheduler = stop.IsCancellationRequested ? null : await api!.SchedulerAsync(stop);
-            say($"{(TimeProvider.System.GetUtcNow() - began).TotalSeconds,4:0} s  {now} launches ({(now - before) / Tick.TotalSeconds:0.0}/s)  "
-                + $"{(scheduler is { } s ? $"{s.Node} term {s.Term}" : "no scheduler")}  {arena.Spans.Count} faults{(arena.Current.Length == 0 ? "" : ", now: " + arena.Current)}");
+            var scheduler = stop.IsCancellationRequested ? null : await api!.FindActiveSchedulerAsync(stop);
+            log($"{(TimeProvider.System.GetUtcNow() - began).TotalSeconds,4:0} s  {now} launches ({(now - before) / ProgressInterval.TotalSeconds:0.0}/s)  "
+                + $"{(scheduler is { } s ? $"{s.Node} term {s.Term}" : "no scheduler")}  {arena.Spans.Count} faults{(arena.ActiveFaults.Length == 0 ? "" : ", now: " + arena.ActiveFaults)}");
             before = now;
         }
     }
@@ -128,65 +128,65 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
     // Waits for all nodes, lets the jobs run briefly and then pauses them. Every earlier due time must reach a final outcome.
     private async Task SettleAsync(Operator client, Ledger ledger, CancellationToken stop)
     {
-        say("faults are over; waiting for all nodes");
-        var whole = await Wait.TryUntilAsync(Site.StartWithin, () => site.Cluster.IsWholeAsync(api!.Http), stop);
-        if (!whole) throw new ClusterBrokenException($"{Site.StartWithin.TotalMinutes:0} minutes after the last fault the nodes are not a whole cluster.");
+        log("faults are over; waiting for all nodes");
+        var whole = await Wait.TryUntilAsync(ChaosEnvironment.StartupTimeout, () => site.Cluster.AreAllNodesUpAsync(api!.Http), stop);
+        if (!whole) throw new ClusterBrokenException($"{ChaosEnvironment.StartupTimeout.TotalMinutes:0} minutes after the last fault the nodes are not a whole cluster.");
         await client.ResumeAllAsync(stop);
         await Wait.ForAsync(WarmUp, stop);
         end = TimeProvider.System.GetUtcNow();
         await client.PauseAllAsync(stop);
-        say($"all jobs are paused after {ledger.CountStarts()} launches; waiting for what runs");
-        if (Lines is { } lines) await SettleAsync(lines, stop);
+        log($"all jobs are paused after {ledger.CountStarts()} launches; waiting for what runs");
+        if (WatchedCrontabs is { } lines) await SettleCrontabsAsync(lines, stop);
     }
 
-    private async Task SettleAsync(Crontabs lines, CancellationToken stop)
+    private async Task SettleCrontabsAsync(Crontabs lines, CancellationToken stop)
     {
         var before = lines.ReadRuns().Count;
         var jobs = () => lines.ReadRuns().Skip(before).Select(run => run.Job).Distinct().ToList();
-        if (!await Wait.TryUntilAsync(SettleWithin, () => Task.FromResult(jobs().Count == Crontabs.Nodes.Length + 1), stop))
+        if (!await Wait.TryUntilAsync(SettleTimeout, () => Task.FromResult(jobs().Count == Crontabs.Nodes.Length + 1), stop))
             throw new ClusterBrokenException($"After the last fault, only these crontab lines run: {string.Join(' ', jobs())}");
         foreach (var job in jobs())
-            await Wait.UntilAsync($"{job} is paused", SettleWithin, async () => await IsPausedAsync(job), stop);
-        say($"all crontab lines are paused after {lines.ReadRuns().Count} launches");
+            await Wait.UntilAsync($"{job} is paused", SettleTimeout, async () => await IsPausedAsync(job), stop);
+        log($"all crontab lines are paused after {lines.ReadRuns().Count} launches");
 
         async Task<bool> IsPausedAsync(string job) =>
-            await api!.TryAsync(HttpMethod.Post, $"api/jobs/{job}/pause", null, stop) is (HttpStatusCode.OK, var body)
+            await api!.TrySendAsync(HttpMethod.Post, $"api/jobs/{job}/pause", null, stop) is (HttpStatusCode.OK, var body)
             && JsonNode.Parse(body)!["unreached"] is null or JsonArray { Count: 0 };
     }
 
     // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts against the cluster.
-    private static async Task<IReadOnlyList<string>> StillOpenAsync(Collector collector, CancellationToken stop)
+    private static async Task<IReadOnlyList<string>> WaitForOpenExecutionsAsync(Collector collector, CancellationToken stop)
     {
         IReadOnlyList<string> open = [];
         var fewest = int.MaxValue;
-        while (fewest > 0 && await Wait.TryUntilAsync(SettleWithin, HasAdvancedAsync, stop)) fewest = open.Count;
+        while (fewest > 0 && await Wait.TryUntilAsync(SettleTimeout, HasAdvancedAsync, stop)) fewest = open.Count;
         return open;
 
         async Task<bool> HasAdvancedAsync()
         {
-            if ((open = (await collector.JobsAsync()).Open).Count > 0) return open.Count < fewest;
+            if ((open = (await collector.GetJobsAsync()).Open).Count > 0) return open.Count < fewest;
             // A dependent job may start a moment after its upstream job has ended, and a record may follow the end by a moment.
-            await Wait.ForAsync(AfterEnd, stop);
-            return (open = (await collector.JobsAsync()).Open).Count < fewest;
+            await Wait.ForAsync(QuietPeriod, stop);
+            return (open = (await collector.GetJobsAsync()).Open).Count < fewest;
         }
     }
 
-    private async Task<Evidence> GatherAsync(IReadOnlyList<ChaosJob> mix, DateTimeOffset began, CancellationToken stop)
+    private async Task<Evidence> CollectEvidenceAsync(IReadOnlyList<ChaosJob> mix, DateTimeOffset began, CancellationToken stop)
     {
         var collector = new Collector(api!);
-        var open = await StillOpenAsync(collector, stop);
-        say(open.Count == 0 ? "all attempts have ended; reading the history" : $"{open.Count} executions are open still; reading the history");
-        var (present, _) = await collector.JobsAsync();
+        var open = await WaitForOpenExecutionsAsync(collector, stop);
+        log(open.Count == 0 ? "all attempts have ended; reading the history" : $"{open.Count} executions are open still; reading the history");
+        var (present, _) = await collector.GetJobsAsync();
         List<string> names = [.. mix.Select(j => j.Name)];
-        var lineRuns = Lines?.ReadRuns() ?? [];
+        var lineRuns = WatchedCrontabs?.ReadRuns() ?? [];
         return new Evidence
         {
             LineRuns = lineRuns,
-            LineHistory = await collector.HistoryAsync(lineRuns.Select(run => run.Job).Distinct()),
-            Jobs = mix.ToDictionary(j => j.Name), Present = present, Ledger = [], StillOpen = open, End = end,
-            History = await collector.HistoryAsync(names),
-            Accounting = await collector.AccountingAsync(names.Where(present.Contains), began.AddMinutes(-1), end),
-            StartTimes = await collector.StartTimesAsync(mix.Where(j => j.Jitter > TimeSpan.Zero && present.Contains(j.Name)).Select(j => j.Name), began.AddMinutes(-1), end),
+            LineHistory = await collector.GetHistoryAsync(lineRuns.Select(run => run.Job).Distinct()),
+            Jobs = mix.ToDictionary(j => j.Name), JobsAtEnd = present, Ledger = [], StillOpen = open, End = end,
+            History = await collector.GetHistoryAsync(names),
+            Accounting = await collector.GetAccountingAsync(names.Where(present.Contains), began.AddMinutes(-1), end),
+            StartTimes = await collector.GetStartTimesAsync(mix.Where(j => j.Jitter > TimeSpan.Zero && present.Contains(j.Name)).Select(j => j.Name), began.AddMinutes(-1), end),
         };
     }
 }

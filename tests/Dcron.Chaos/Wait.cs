@@ -5,7 +5,7 @@ namespace Dcron.Chaos;
 /// <summary>Polling and delays in real time.</summary>
 internal static class Wait
 {
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Polls until the condition is true. A network exception counts as false.</summary>
     /// <exception cref="ChaosException">The condition did not become true in time.</exception>
@@ -31,7 +31,7 @@ internal static class Wait
             }
 
             if (TimeProvider.System.GetElapsedTime(since) >= within) return false;
-            await Task.Delay(Step, TimeProvider.System, stop);
+            await Task.Delay(PollInterval, TimeProvider.System, stop);
         }
     }
 

@@ -9,7 +9,7 @@ public sealed class BackfillCommandSpec
     [Fact]
     public async Task Requests_a_backfill_and_shows_its_progress()
     {
-        await using var server = await FakeServer.StartAsync(_ => (202, Backfill("running", 1, 2)));
+        await using var server = await FakeServer.StartAsync(_ => (202, BackfillJson("running", 1, 2)));
 
         var run = await server.RunAsync(["job", "backfill", "backup", .. Range, "--parallel", "3"]);
 
@@ -32,7 +32,7 @@ public sealed class BackfillCommandSpec
     [Fact]
     public async Task Shows_and_cancels_the_running_backfill()
     {
-        await using var server = await FakeServer.StartAsync(request => (200, Backfill(request.StartsWith("DELETE", StringComparison.Ordinal) ? "ending" : "running", 0, 0)));
+        await using var server = await FakeServer.StartAsync(request => (200, BackfillJson(request.StartsWith("DELETE", StringComparison.Ordinal) ? "ending" : "running", 0, 0)));
 
         Assert.Contains("running: 0 succeeded", (await server.RunAsync("job", "backfill", "backup")).Out);
         Assert.Contains("ending: 0 succeeded", (await server.RunAsync("job", "backfill", "backup", "--cancel")).Out);
@@ -41,7 +41,7 @@ public sealed class BackfillCommandSpec
     [Fact]
     public async Task Watch_exits_when_the_backfill_is_done()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Backfill("done", 3, 0, ended: true)));
+        await using var server = await FakeServer.StartAsync(_ => (200, BackfillJson("done", 3, 0, ended: true)));
 
         var run = await server.RunAsync("job", "backfill", "backup", "--watch");
 
@@ -51,7 +51,7 @@ public sealed class BackfillCommandSpec
     [Fact]
     public async Task Shows_a_progress_bar_on_a_terminal()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Backfill("done", 3, 0, ended: true)));
+        await using var server = await FakeServer.StartAsync(_ => (200, BackfillJson("done", 3, 0, ended: true)));
 
         var run = await server.RunAsync("", ["job", "backfill", "backup", "--watch"], terminal => terminal with { OutIsTerminal = true });
 
@@ -71,7 +71,7 @@ public sealed class BackfillCommandSpec
         Assert.Empty(server.Requests);
     }
 
-    private static string Backfill(string state, int succeeded, int left, bool ended = false) => string.Create(
+    private static string BackfillJson(string state, int succeeded, int left, bool ended = false) => string.Create(
         CultureInfo.InvariantCulture,
         $$"""{"id":"b1","state":"{{state}}","from":"2026-11-20T00:00:00Z","to":"2026-11-24T00:00:00Z","maxParallel":1,"total":3,"left":{{left}},"running":0,"succeeded":{{succeeded}},"failed":0,"cancelled":0,"startedAt":"2026-11-24T00:00:00Z","endedAt":{{(ended ? "\"2026-11-24T00:01:00Z\"" : "null")}}}""");
 }

@@ -40,5 +40,5 @@ public sealed class ChangePreviewSpec : ApiSpec
         Assert.Equal(new CliRun(0, "Delete j. No scheduled runs in the next 24 hours are affected.\n", ""), table);
     }
 
-    private Task<CliRun> RunAsync(string line) => CliRun.OfAsync(["change", .. line.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
+    private Task<CliRun> RunAsync(string line) => CliRun.RunAsync(["change", .. line.Split(' ')], endpointVariable: Host.Http.BaseAddress!.ToString());
 }

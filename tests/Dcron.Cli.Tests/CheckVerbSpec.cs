@@ -28,7 +28,7 @@ public sealed class CheckVerbSpec : IDisposable
     {
         File.WriteAllText(Path.Combine(folder, name), text);
 
-        var run = await CliRun.OfAsync(["check", Path.Combine(folder, name), .. option.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
+        var run = await CliRun.RunAsync(["check", Path.Combine(folder, name), .. option.Split(' ', StringSplitOptions.RemoveEmptyEntries)]);
 
         Assert.Contains(report, run.Out, StringComparison.Ordinal);
         Assert.Equal(exitCode, run.ExitCode);
@@ -39,7 +39,7 @@ public sealed class CheckVerbSpec : IDisposable
     {
         foreach (var name in new[] { "backup", "backup.cron" }) File.WriteAllText(Path.Combine(folder, name), "@daily root a\n");
 
-        var run = await CliRun.OfAsync(["check", folder]);
+        var run = await CliRun.RunAsync(["check", folder]);
 
         Assert.Equal(1, run.ExitCode);
         Assert.StartsWith($"{Path.Combine(folder, "backup.cron")}:1: warning: cron reads only files", run.Out, StringComparison.Ordinal);

@@ -38,7 +38,7 @@ public sealed class CommandLineSpec
     [InlineData("")]
     public async Task Invalid_usage_prints_one_line_and_exits_with_2(string call)
     {
-        var run = await CliRun.OfAsync(call.Split(' ', StringSplitOptions.RemoveEmptyEntries));
+        var run = await CliRun.RunAsync(call.Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.StartsWith("dcron: ", Assert.Single(run.ErrorLines));
@@ -66,7 +66,7 @@ public sealed class CommandLineSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
 
-        var run = await CliRun.OfAsync(["--endpoint", server.Url, .. call.Split(' ')]);
+        var run = await CliRun.RunAsync(["--endpoint", server.Url, .. call.Split(' ')]);
 
         Assert.Equal((0, warns), (run.ExitCode, run.ErrorLines.Any(line => line.Contains("Filters and --sort are ignored", StringComparison.Ordinal))));
     }
@@ -74,7 +74,7 @@ public sealed class CommandLineSpec
     [Fact]
     public async Task Exits_with_3_when_the_connection_is_refused()
     {
-        var run = await CliRun.OfAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
+        var run = await CliRun.RunAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("cannot be reached: the connection was refused. Is dcrond running there? Use --endpoint", Assert.Single(run.ErrorLines));
@@ -86,7 +86,7 @@ public sealed class CommandLineSpec
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
 
-        var run = await CliRun.OfAsync(["job", "list", "--timeout", "50ms", "--endpoint", $"http://{silent.LocalEndpoint}"]);
+        var run = await CliRun.RunAsync(["job", "list", "--timeout", "50ms", "--endpoint", $"http://{silent.LocalEndpoint}"]);
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("did not respond within 0.05 s", Assert.Single(run.ErrorLines));
@@ -150,7 +150,7 @@ public sealed class CommandLineSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
 
-        var run = await CliRun.OfAsync(["--endpoint", server.Url + "/below", "job", "list", "-o", "json"], endpointVariable: "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["--endpoint", server.Url + "/below", "job", "list", "-o", "json"], endpointVariable: "http://127.0.0.1:1");
 
         Assert.Equal((0, "[]"), (run.ExitCode, run.Out.TrimEnd()));
         Assert.Equal("GET /below/api/jobs?limit=1000", Assert.Single(server.Requests).Request);

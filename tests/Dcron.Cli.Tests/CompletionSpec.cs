@@ -21,7 +21,7 @@ public sealed class CompletionSpec
     [Fact]
     public async Task Completion_prints_no_error_without_a_server()
     {
-        var run = await CliRun.OfAsync(["[suggest:15]", "dcron job show "], endpointVariable: "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["[suggest:15]", "dcron job show "], endpointVariable: "http://127.0.0.1:1");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
     }
@@ -31,13 +31,13 @@ public sealed class CompletionSpec
     [InlineData("zsh", "[[ ${funcstack[1]} != _dcron ]] || _dcron")]
     [InlineData("fish", "complete -c dcron")]
     [InlineData("powershell", "Register-ArgumentCompleter -Native -CommandName dcron")]
-    public async Task Prints_a_script_for_each_shell(string shell, string line) => Assert.Contains(line, (await CliRun.OfAsync(["completion", shell])).Out);
+    public async Task Prints_a_script_for_each_shell(string shell, string line) => Assert.Contains(line, (await CliRun.RunAsync(["completion", shell])).Out);
 
     [Fact]
     public async Task Completes_in_a_real_bash()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs bash");
-        var script = (await CliRun.OfAsync(["completion", "bash"])).Out;
+        var script = (await CliRun.RunAsync(["completion", "bash"])).Out;
         const string test = """
             dcron() { [ "$1" = "[suggest:12]" ] && [ "$2" = "dcron job sh" ] && printf 'show\nunpause\nshare\n'; }
             COMP_LINE='dcron job sh' COMP_POINT=12 COMP_WORDS=(dcron job sh) COMP_CWORD=2

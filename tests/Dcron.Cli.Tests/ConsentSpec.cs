@@ -4,7 +4,7 @@ namespace Dcron.Cli.Tests;
 
 public sealed class ConsentSpec
 {
-    private static readonly Func<Terminal, Terminal> Person = terminal => terminal with { CanAsk = true };
+    private static readonly Func<Terminal, Terminal> Interactive = terminal => terminal with { CanPrompt = true };
 
     [Theory]
     [InlineData("y\n", 0)]
@@ -16,7 +16,7 @@ public sealed class ConsentSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
-        var run = await server.RunAsync(answer, ["job", "delete", "a", "b"], Person);
+        var run = await server.RunAsync(answer, ["job", "delete", "a", "b"], Interactive);
 
         Assert.StartsWith("Delete 2 jobs: a, b? [y/N]", run.Error);
         Assert.Equal((exitCode, exitCode == 0 ? 2 : 0), (run.ExitCode, server.Requests.Count));
@@ -30,7 +30,7 @@ public sealed class ConsentSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
-        var person = await server.RunAsync("", [.. call.Split(' '), "--yes"], Person);
+        var person = await server.RunAsync("", [.. call.Split(' '), "--yes"], Interactive);
         var script = await server.RunAsync(call.Split(' '));
 
         Assert.Equal((0, "", 0, ""), (person.ExitCode, person.Error, script.ExitCode, script.Error));

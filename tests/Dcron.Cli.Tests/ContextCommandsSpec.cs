@@ -2,19 +2,19 @@ namespace Dcron.Cli.Tests;
 
 public sealed class ContextCommandsSpec : IDisposable
 {
-    private const string Empty = """{"items":[],"next":null}""";
+    private const string EmptyPage = """{"items":[],"next":null}""";
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-context-").FullName;
 
-    private string File => Path.Combine(folder, "dcron", "contexts.json");
+    private string ContextsFile => Path.Combine(folder, "dcron", "contexts.json");
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
     [Fact]
     public async Task Uses_the_current_context_unless_an_option_overrides_it()
     {
-        await using var production = await FakeServer.StartAsync(_ => (200, Empty));
-        await using var staging = await FakeServer.StartAsync(_ => (200, Empty));
+        await using var production = await FakeServer.StartAsync(_ => (200, EmptyPage));
+        await using var staging = await FakeServer.StartAsync(_ => (200, EmptyPage));
         Assert.Equal("added production (current context)\n", (await RunAsync("context", "add", "production", production.Url)).Out);
         Assert.Equal("added staging; switch to it with 'dcron context use staging'\n", (await RunAsync("context", "add", "staging", staging.Url)).Out);
 
@@ -32,7 +32,7 @@ public sealed class ContextCommandsSpec : IDisposable
     [Fact]
     public async Task Sends_bearer_or_basic_credentials_without_printing_them()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
         var token = Path.Combine(folder, "token");
         await System.IO.File.WriteAllTextAsync(token, "s3cret\n");
 
@@ -49,13 +49,13 @@ public sealed class ContextCommandsSpec : IDisposable
     [Fact]
     public async Task Removing_a_context_preserves_fields_from_a_newer_release()
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(File)!);
-        await System.IO.File.WriteAllTextAsync(File, """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""");
+        Directory.CreateDirectory(Path.GetDirectoryName(ContextsFile)!);
+        await System.IO.File.WriteAllTextAsync(ContextsFile, """{"current":"a","contexts":{"a":{"endpoint":"http://a:1"},"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""");
 
         Assert.Equal("removed a\n", (await RunAsync("context", "remove", "a")).Out);
 
-        Assert.Equal("""{"contexts":{"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""", string.Concat((await System.IO.File.ReadAllTextAsync(File)).Where(c => !char.IsWhiteSpace(c))));
-        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(File));
+        Assert.Equal("""{"contexts":{"b":{"endpoint":"http://b:1","novel":1}},"novel":true}""", string.Concat((await System.IO.File.ReadAllTextAsync(ContextsFile)).Where(c => !char.IsWhiteSpace(c))));
+        if (!OperatingSystem.IsWindows()) Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, System.IO.File.GetUnixFileMode(ContextsFile));
     }
 
     [Theory]
@@ -75,11 +75,11 @@ public sealed class ContextCommandsSpec : IDisposable
     [Fact]
     public async Task Reports_a_corrupt_contexts_file()
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(File)!);
-        await System.IO.File.WriteAllTextAsync(File, "{");
+        Directory.CreateDirectory(Path.GetDirectoryName(ContextsFile)!);
+        await System.IO.File.WriteAllTextAsync(ContextsFile, "{");
 
         Assert.Contains("is corrupt. Fix or delete it, or use --endpoint.", (await RunAsync("job", "list")).Error);
     }
 
-    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.WithConfigIn(folder));
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.RunAsync(args, change: CliRun.WithConfigIn(folder));
 }

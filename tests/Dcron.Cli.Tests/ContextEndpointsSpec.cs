@@ -9,10 +9,10 @@ namespace Dcron.Cli.Tests;
 
 public sealed class ContextEndpointsSpec : IDisposable
 {
-    private const string Empty = """{"items":[],"next":null}""";
+    private const string EmptyPage = """{"items":[],"next":null}""";
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-context-").FullName;
-    private readonly string dead = $"http://127.0.0.1:{FreePorts.Next()}";
+    private readonly string unreachableUrl = $"http://127.0.0.1:{FreePorts.Next()}";
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
@@ -20,14 +20,14 @@ public sealed class ContextEndpointsSpec : IDisposable
     public async Task Fails_over_to_the_next_endpoint_with_token_path_and_body()
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"a.20261124T070000Z.m1"}"""));
-        await AddAsync("s3cret", dead, server.Url + "/dcron");
+        await AddContextAsync("s3cret", unreachableUrl, server.Url + "/dcron");
 
         var run = await RunAsync("job", "run", "a", "--force");
 
         Assert.Equal(0, run.ExitCode);
         Assert.Equal(("POST /dcron/api/jobs/a/run", """{"force":true}"""), Assert.Single(server.Requests, sent => sent.Body != ""));
         Assert.Equal("Bearer s3cret", server.Headers["Authorization"]);
-        Assert.Contains($"{dead} {server.Url}/dcron", (await RunAsync("context", "list")).Out);
+        Assert.Contains($"{unreachableUrl} {server.Url}/dcron", (await RunAsync("context", "list")).Out);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     {
         await using var first = await FakeServer.StartAsync(_ => (503, "{}"));
         await using var second = await FakeServer.StartAsync(_ => (202, "{}"));
-        await AddAsync("s3cret", first.Url, second.Url);
+        await AddContextAsync("s3cret", first.Url, second.Url);
 
         Assert.Equal(3, (await RunAsync("job", "run", "a")).ExitCode);
 
@@ -46,22 +46,22 @@ public sealed class ContextEndpointsSpec : IDisposable
     public async Task Lists_every_endpoint_when_none_responds()
     {
         var other = $"http://127.0.0.1:{FreePorts.Next()}";
-        await AddAsync("s3cret", dead, other);
+        await AddContextAsync("s3cret", unreachableUrl, other);
 
         var run = await RunAsync("job", "list");
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains($"{other} cannot be reached: the connection was refused. Also tried: {dead}.", run.Error);
+        Assert.Contains($"{other} cannot be reached: the connection was refused. Also tried: {unreachableUrl}.", run.Error);
     }
 
     [Fact]
     public async Task Ignores_the_endpoint_list_after_an_older_release_changes_the_address()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
         var (file, moved) = (Path.Combine(folder, "dcron", "contexts.json"), $"http://127.0.0.1:{FreePorts.Next()}");
-        await AddAsync("s3cret", dead, server.Url);
+        await AddContextAsync("s3cret", unreachableUrl, server.Url);
         var text = await File.ReadAllTextAsync(file);
-        await File.WriteAllTextAsync(file, text.Replace($"\"endpoint\": \"{dead}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(file, text.Replace($"\"endpoint\": \"{unreachableUrl}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal));
 
         Assert.Contains($"{moved} cannot be reached", (await RunAsync("job", "list")).Error);
         Assert.Empty(server.Requests);
@@ -70,8 +70,8 @@ public sealed class ContextEndpointsSpec : IDisposable
     [Fact]
     public async Task Sends_a_context_token_to_another_endpoint_only_with_the_context_option()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
-        await AddAsync("s3cret", dead);
+        await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
+        await AddContextAsync("s3cret", unreachableUrl);
 
         await RunAsync("job", "list", "--endpoint", server.Url);
         Assert.DoesNotContain("Authorization", server.Headers.Keys);
@@ -87,7 +87,7 @@ public sealed class ContextEndpointsSpec : IDisposable
     {
         var now = TimeProvider.System.GetUtcNow();
         var (ours, foreign, received) = (CertificateAuthority.Create("Ours", now), CertificateAuthority.Create("Foreign", now), new ConcurrentQueue<string>());
-        using var certificate = Pem.WithKey((sameCluster ? ours : foreign)
+        using var certificate = Pem.ReadCertificateWithKey((sameCluster ? ours : foreign)
             .IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, CertificateAuthority.Lifetime));
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
@@ -95,16 +95,16 @@ public sealed class ContextEndpointsSpec : IDisposable
         server.Run(http =>
         {
             received.Enqueue(http.Request.Headers.Authorization.ToString());
-            return http.Response.WriteAsync(Empty, http.RequestAborted);
+            return http.Response.WriteAsync(EmptyPage, http.RequestAborted);
         });
         await server.StartAsync();
         var (token, authorities) = (Token.New("api", ours.Fingerprint).Text, Path.Combine(folder, "ca.pem"));
-        await AddAsync(token, dead);
+        await AddContextAsync(token, unreachableUrl);
         // The other server's certificate is trusted too, but that server must not receive this token.
-        await File.WriteAllTextAsync(authorities, Pem.Of([foreign.Certificate]));
+        await File.WriteAllTextAsync(authorities, Pem.Export([foreign.Certificate]));
         var variables = CliRun.WithConfigIn(folder, ("DCRON_CA_FILE", authorities));
 
-        var run = await CliRun.OfAsync(
+        var run = await CliRun.RunAsync(
             ["job", "list", "--endpoint", server.Urls.First()], change: terminal => variables(terminal) with { Clock = TimeProvider.System });
 
         Assert.True(run.ExitCode == 0, run.Error);
@@ -123,8 +123,8 @@ public sealed class ContextEndpointsSpec : IDisposable
         Assert.DoesNotContain("existing", (await RunAsync([.. command.Split(' '), "--help"])).Out);
     }
 
-    private async Task AddAsync(string token, params string[] endpoints) => Assert.Equal(0, (await CliRun.OfAsync(
+    private async Task AddContextAsync(string token, params string[] endpoints) => Assert.Equal(0, (await CliRun.RunAsync(
         ["context", "add", "c", .. endpoints, "--token-file", "-"], token, change: CliRun.WithConfigIn(folder))).ExitCode);
 
-    private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.WithConfigIn(folder));
+    private Task<CliRun> RunAsync(params string[] args) => CliRun.RunAsync(args, change: CliRun.WithConfigIn(folder));
 }

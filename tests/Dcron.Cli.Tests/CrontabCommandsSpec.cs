@@ -4,21 +4,21 @@ namespace Dcron.Cli.Tests;
 
 public sealed class CrontabCommandsSpec
 {
-    private const string Good = "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
-    private const string Bad = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
+    private const string ValidCrontab = "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
+    private const string InvalidCrontab = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
 
     [Fact]
     public async Task Imports_every_line_and_prints_the_counts()
     {
-        await using var server = await WithoutJobsAsync();
+        await using var server = await StartEmptyServerAsync();
 
         var run = await server.RunAsync(
-            "MAILTO=ops@example.org\n" + Good, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
+            "MAILTO=ops@example.org\n" + ValidCrontab, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
 
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
         Assert.StartsWith("standard input: line 1: job output will not be mailed", run.ErrorLines[0]);
         Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines[1..]));
-        Assert.All(Writes(server), request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
+        Assert.All(GetWriteRequests(server), request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
         var job = JsonElement.Parse(server.Requests.Single(request => request.Body.Contains("run-parts")).Body);
         Assert.Equal("17 * * * *", job.GetProperty("schedule").GetString());
         Assert.Equal("Europe/Berlin", job.GetProperty("timezone").GetString());
@@ -29,12 +29,12 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Sends_the_same_documents_when_the_file_is_imported_again()
     {
-        await using var server = await WithoutJobsAsync(200, """{"change":"none"}""");
+        await using var server = await StartEmptyServerAsync(200, """{"change":"none"}""");
 
-        await server.RunAsync(Good, ["crontab", "import", "--system", "-"]);
+        await server.RunAsync(ValidCrontab, ["crontab", "import", "--system", "-"]);
         var first = server.Requests.Order().ToArray();
         server.Requests.Clear();
-        var run = await server.RunAsync(Good, ["crontab", "import", "--system", "-"]);
+        var run = await server.RunAsync(ValidCrontab, ["crontab", "import", "--system", "-"]);
 
         Assert.Equal(first, server.Requests.Order());
         Assert.Equal(("0 created, 0 updated, 2 unchanged\n", ""), (run.Out, run.Error));
@@ -45,7 +45,7 @@ public sealed class CrontabCommandsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (201, "{}"));
 
-        var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-"]);
+        var run = await server.RunAsync(InvalidCrontab, ["crontab", "import", "--system", "-"]);
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.Equal(
@@ -58,9 +58,9 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Keep_going_imports_the_valid_lines()
     {
-        await using var server = await WithoutJobsAsync();
+        await using var server = await StartEmptyServerAsync();
 
-        var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]);
+        var run = await server.RunAsync(InvalidCrontab, ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]);
 
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("standard input: not imported: line 3: ", run.Error);
@@ -86,7 +86,7 @@ public sealed class CrontabCommandsSpec
     [InlineData("# nothing yet\nPATH=/bin\n")]
     public async Task Fails_when_the_crontab_contains_no_jobs(string text)
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
 
         Assert.Equal((2, "dcron: standard input contains no jobs to import.\n"), (run.ExitCode, run.Error));
     }
@@ -94,9 +94,9 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Detects_and_reports_a_system_crontab()
     {
-        await using var server = await WithoutJobsAsync();
+        await using var server = await StartEmptyServerAsync();
 
-        var run = await server.RunAsync(Good, ["crontab", "import", "-"]);
+        var run = await server.RunAsync(ValidCrontab, ["crontab", "import", "-"]);
 
         Assert.Contains("Read as a system crontab: each command runs as the user specified on its line.", run.ErrorLines);
         Assert.Contains(server.Requests, request => request.Body.Contains("\"user\":\"www-data\"", StringComparison.Ordinal));
@@ -105,14 +105,14 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Requires_the_system_option_when_the_format_is_ambiguous()
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "-"], "0 4 * * * myapp /srv/run.sh\n");
+        var run = await CliRun.RunAsync(["crontab", "import", "-"], "0 4 * * * myapp /srv/run.sh\n");
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("--system=false if none does", run.Error);
 
-        var told = await CliRun.OfAsync(["crontab", "import", "-", "--dry-run", "--system=false"], "0 4 * * * myapp /srv/run.sh\n");
-        Assert.Equal(0, told.ExitCode);
-        Assert.Contains("myapp /srv/run.sh", told.Out);
-        Assert.Contains("run as the executor node's user, in that user's home directory", told.Error);
+        var withOption = await CliRun.RunAsync(["crontab", "import", "-", "--dry-run", "--system=false"], "0 4 * * * myapp /srv/run.sh\n");
+        Assert.Equal(0, withOption.ExitCode);
+        Assert.Contains("myapp /srv/run.sh", withOption.Out);
+        Assert.Contains("run as the executor node's user, in that user's home directory", withOption.Error);
     }
 
     [Theory]
@@ -120,7 +120,7 @@ public sealed class CrontabCommandsSpec
     [InlineData("--timezone=UTC")]
     public async Task Rejects_six_time_fields_before_a_user_name(string option)
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
+        var run = await CliRun.RunAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.Contains("line 1: a crontab line has five time fields", run.Error);
@@ -130,7 +130,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Truncates_the_error_list_for_a_file_that_is_not_a_crontab()
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "-"], string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000)));
+        var run = await CliRun.RunAsync(["crontab", "import", "-"], string.Concat(Enumerable.Repeat("Nov 24 07:00:00 host sshd[1]: " + new string('x', 5000) + "\n", 1000)));
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains("1000 lines cannot be imported", run.Error);
@@ -141,7 +141,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task A_dry_run_works_without_a_server()
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "--dry-run", "--system", "-"], Good, "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["crontab", "import", "--dry-run", "--system", "-"], ValidCrontab, "http://127.0.0.1:1");
 
         Assert.Equal(0, run.ExitCode);
         var lines = run.Out.Split('\n');
@@ -152,7 +152,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Lists_the_lines_whose_jobs_the_server_refuses()
     {
-        await using var server = await WithoutJobsAsync(409, """{"title":"Refused","detail":"A circle of jobs."}""");
+        await using var server = await StartEmptyServerAsync(409, """{"title":"Refused","detail":"A circle of jobs."}""");
 
         var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
 
@@ -175,7 +175,7 @@ public sealed class CrontabCommandsSpec
     [InlineData("--timezone", "Middle/Earth")]
     public async Task Rejects_an_invalid_prefix_or_time_zone(string option, string value)
     {
-        var run = await CliRun.OfAsync(["crontab", "import", "-", option, value], "@daily a\n");
+        var run = await CliRun.RunAsync(["crontab", "import", "-", option, value], "@daily a\n");
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains(value, Assert.Single(run.ErrorLines));
@@ -206,13 +206,13 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Sends_thousands_of_jobs()
     {
-        await using var server = await WithoutJobsAsync();
+        await using var server = await StartEmptyServerAsync();
         var crontab = string.Concat(Enumerable.Range(0, 3000).Select(i => $"{i % 60} {i % 24} * * * echo {i}\n"));
 
         var run = await server.RunAsync(crontab, ["crontab", "import", "-"]);
 
         Assert.Equal((0, "3000 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
-        Assert.Equal(3000, Writes(server).Select(request => request.Request).Distinct().Count());
+        Assert.Equal(3000, GetWriteRequests(server).Select(request => request.Request).Distinct().Count());
         Assert.Equal(3002, server.Requests.Count);
     }
 
@@ -222,23 +222,23 @@ public sealed class CrontabCommandsSpec
         var puts = 0;
         await using var server = await FakeServer.StartAsync(request => request switch
         {
-            "GET /api/jobs/a" => (200, Job(puts == 0 ? "" : ""","timeout":"5m" """)),
+            "GET /api/jobs/a" => (200, JobJson(puts == 0 ? "" : ""","timeout":"5m" """)),
             "PUT /api/jobs/a" => ++puts == 1 ? (412, "{}") : (200, """{"change":"updated"}"""),
-            _ => Read(request),
+            _ => RespondToRead(request),
         });
-        server.Tag = "\"7-a\"";
+        server.ETag = "\"7-a\"";
 
         var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
 
         Assert.Equal((0, "0 created, 1 updated, 0 unchanged\n", "\"7-a\""), (run.ExitCode, run.Out, server.Headers["If-Match"]));
-        var stored = JsonElement.Parse(Writes(server).Last().Body);
+        var stored = JsonElement.Parse(GetWriteRequests(server).Last().Body);
         Assert.Equal(("@hourly", "5m"), (stored.GetProperty("schedule").GetString(), stored.GetProperty("timeout").GetString()));
     }
 
     [Fact]
     public async Task Does_not_prune_a_job_whose_source_label_is_removed_concurrently()
     {
-        var tracked = Job(""","labels":{"crontab-source":"app"},"foreign":{"crontab":"{\"job\":\"a\"}"}""");
+        var tracked = JobJson(""","labels":{"crontab-source":"app"},"foreign":{"crontab":"{\"job\":\"a\"}"}""");
         string? condition = null;
         FakeServer? started = null;
         await using var server = started = await FakeServer.StartAsync(request =>
@@ -246,30 +246,30 @@ public sealed class CrontabCommandsSpec
             if (request == "DELETE /api/jobs/a") condition = started!.Headers["If-Match"];
             return request switch
             {
-                "GET /api/jobs/a" => (200, condition is null ? tracked : Job("")),
+                "GET /api/jobs/a" => (200, condition is null ? tracked : JobJson("")),
                 "DELETE /api/jobs/a" => (412, "{}"),
-                "GET /api/whoami" => Read(request),
+                "GET /api/whoami" => RespondToRead(request),
                 _ => (200, $$"""{"items":[{{tracked}}]}"""),
             };
         });
-        server.Tag = "\"7-a\"";
+        server.ETag = "\"7-a\"";
 
         var run = await server.RunAsync("", ["crontab", "import", "-", "--source", "app", "--prune", "--yes"]);
 
         Assert.Equal((0, "0 created, 0 updated, 0 unchanged, 0 deleted\n", "\"7-a\""), (run.ExitCode, run.Out, condition));
-        Assert.Single(Writes(server));
+        Assert.Single(GetWriteRequests(server));
     }
 
     [Fact]
     public async Task Does_not_overwrite_a_job_with_fields_of_a_newer_release()
     {
-        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs/a" ? (200, Job(""","quantum":true""")) : Read(request));
+        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs/a" ? (200, JobJson(""","quantum":true""")) : RespondToRead(request));
 
         var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains("cannot read and would lose: quantum", run.Error);
-        Assert.Empty(Writes(server));
+        Assert.Empty(GetWriteRequests(server));
     }
 
     [Theory]
@@ -281,20 +281,20 @@ public sealed class CrontabCommandsSpec
     [InlineData("- --tag dc=eu --tag dc=us", "sets 'dc' more than once")]
     public async Task Rejects_invalid_options_and_option_combinations(string arguments, string message)
     {
-        var run = await CliRun.OfAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains(message, Assert.Single(run.ErrorLines));
     }
 
-    private static string Job(string members) => """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
+    private static string JobJson(string members) => """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
 
-    private static Task<FakeServer> WithoutJobsAsync(int status = 201, string body = """{"change":"created"}""") =>
-        FakeServer.StartAsync(request => request.StartsWith("GET ", StringComparison.Ordinal) ? Read(request) : (status, body));
+    private static Task<FakeServer> StartEmptyServerAsync(int status = 201, string body = """{"change":"created"}""") =>
+        FakeServer.StartAsync(request => request.StartsWith("GET ", StringComparison.Ordinal) ? RespondToRead(request) : (status, body));
 
-    private static (int, string) Read(string request) =>
+    private static (int, string) RespondToRead(string request) =>
         request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? (404, "{}") : (200, """{"items":[],"labels":{}}""");
 
-    private static IEnumerable<(string Request, string Body)> Writes(FakeServer server) =>
+    private static IEnumerable<(string Request, string Body)> GetWriteRequests(FakeServer server) =>
         server.Requests.Where(request => !request.Request.StartsWith("GET ", StringComparison.Ordinal));
 }

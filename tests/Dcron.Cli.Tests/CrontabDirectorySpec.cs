@@ -12,17 +12,17 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task Reads_the_files_that_cron_reads_and_lists_the_skipped_ones()
     {
-        string[] ignored = [Write(".placeholder", ""), Write("php.dpkg-old", "@daily root old\n"), Write("php~", "@daily root older\n")];
-        string[] read = [Write("Backup_2", "A=1\n@daily root backup\n"), Write("php-fpm", "@hourly www-data clean\n")];
-        Write("empty", "");
-        Write("sub/inner", "@daily root inner\n");
+        string[] ignored = [WriteFile(".placeholder", ""), WriteFile("php.dpkg-old", "@daily root old\n"), WriteFile("php~", "@daily root older\n")];
+        string[] read = [WriteFile("Backup_2", "A=1\n@daily root backup\n"), WriteFile("php-fpm", "@hourly www-data clean\n")];
+        WriteFile("empty", "");
+        WriteFile("sub/inner", "@daily root inner\n");
 
         var run = await ImportAsync(folder, "--dry-run", "-o", "json");
 
         Assert.Equal(0, run.ExitCode);
         var plan = JsonElement.Parse(run.Out);
-        Assert.Equal(read, Files(plan, "jobs"));
-        Assert.Equal(ignored.Append(Path.Combine(folder, "sub")), Files(plan, "skipped"));
+        Assert.Equal(read, GetFilePaths(plan, "jobs"));
+        Assert.Equal(ignored.Append(Path.Combine(folder, "sub")), GetFilePaths(plan, "skipped"));
         Assert.Contains($"{ignored[1]}: skipped: cron reads only files whose names consist of letters, digits, '_' and '-'", run.ErrorLines);
         Assert.False(plan.GetProperty("jobs")[1].GetProperty("job").GetProperty("work").TryGetProperty("environment", out _));
     }
@@ -30,7 +30,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task A_file_yields_the_same_job_by_path_by_directory_or_both()
     {
-        var file = Write("php", "@hourly www-data clean\n");
+        var file = WriteFile("php", "@hourly www-data clean\n");
 
         var alone = await JobsAsync(file);
 
@@ -44,7 +44,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task Files_in_cron_d_are_always_read_as_system_crontabs()
     {
-        var file = Write("cron.d/db", "0 3 * * * mysql /usr/local/bin/backup.sh\n");
+        var file = WriteFile("cron.d/db", "0 3 * * * mysql /usr/local/bin/backup.sh\n");
 
         var run = await ImportAsync(Path.GetDirectoryName(file)!, "--dry-run", "-o", "json");
 
@@ -55,7 +55,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task Multiple_files_get_a_file_column_and_separate_format_detection()
     {
-        var (system, user) = (Write("a.cron", "@daily root backup\n"), Write("b.cron", "@daily /bin/date\n"));
+        var (system, user) = (WriteFile("a.cron", "@daily root backup\n"), WriteFile("b.cron", "@daily /bin/date\n"));
 
         var run = await ImportAsync(system, user, "--dry-run");
 
@@ -67,7 +67,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task One_bad_line_or_unreadable_file_aborts_the_import_without_keep_going()
     {
-        string[] paths = [Write("good", "@daily a\n"), Write("bad", "61 * * * * b\n@daily c\n"), Path.Combine(folder, "missing")];
+        string[] paths = [WriteFile("good", "@daily a\n"), WriteFile("bad", "61 * * * * b\n@daily c\n"), Path.Combine(folder, "missing")];
 
         var stopped = await ImportAsync(paths);
         var kept = await ImportAsync([.. paths, "--keep-going", "--dry-run", "-o", "json"]);
@@ -77,7 +77,7 @@ public sealed class CrontabDirectorySpec : IDisposable
         Assert.Equal($"  {paths[2]} does not exist.", stopped.ErrorLines[1]);
         Assert.StartsWith($"  {paths[1]}: line 1: ", stopped.ErrorLines[2]);
         Assert.Equal(0, kept.ExitCode);
-        Assert.Equal(paths[..2], Files(JsonElement.Parse(kept.Out), "jobs"));
+        Assert.Equal(paths[..2], GetFilePaths(JsonElement.Parse(kept.Out), "jobs"));
     }
 
     [Theory]
@@ -85,7 +85,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     [InlineData("# dcron: name=x\n@daily root date\n", "# dcron: name=x\n@hourly root uptime\n", 2)]
     public async Task Rejects_the_same_job_name_in_two_files(string first, string second, int line)
     {
-        var (a, b) = (Write("a", first), Write("b", second));
+        var (a, b) = (WriteFile("a", first), WriteFile("b", second));
 
         var run = await ImportAsync(folder);
 
@@ -98,7 +98,7 @@ public sealed class CrontabDirectorySpec : IDisposable
     public async Task Rejects_the_spool_directory_that_holds_the_crontabs_of_all_users()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no spool directory.");
-        var file = Write("var/spool/cron/crontabs/joe", "@daily /bin/date\n");
+        var file = WriteFile("var/spool/cron/crontabs/joe", "@daily /bin/date\n");
 
         var run = await ImportAsync(Path.GetDirectoryName(file)!, "--dry-run");
 
@@ -118,12 +118,12 @@ public sealed class CrontabDirectorySpec : IDisposable
         Assert.Contains("--prune requires --source NAME", run.Error);
     }
 
-    private static Task<CliRun> ImportAsync(params string[] arguments) => CliRun.OfAsync(["crontab", "import", .. arguments], "", "http://127.0.0.1:1");
+    private static Task<CliRun> ImportAsync(params string[] arguments) => CliRun.RunAsync(["crontab", "import", .. arguments], "", "http://127.0.0.1:1");
 
-    private static IEnumerable<string> Files(JsonElement report, string member) =>
+    private static IEnumerable<string> GetFilePaths(JsonElement report, string member) =>
         report.GetProperty(member).EnumerateArray().Select(item => item.GetProperty("file").GetString()!);
 
-    private string Write(string name, string text)
+    private string WriteFile(string name, string text)
     {
         var path = Path.GetFullPath(Path.Combine(folder, name));
         Directory.CreateDirectory(Path.GetDirectoryName(path)!);

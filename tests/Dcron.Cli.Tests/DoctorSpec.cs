@@ -3,14 +3,14 @@ namespace Dcron.Cli.Tests;
 /// <summary>Covers the checks that <c>dcron doctor</c> adds to the server's findings, which FindingsApiSpec covers.</summary>
 public sealed class DoctorSpec
 {
-    private const string Versions = """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
+    private const string VersionsFinding = """{"check":"versions","code":"ok","severity":"ok","subject":"cluster","cause":"9.0.0 on all nodes"}""";
 
     [Fact]
     public async Task Shows_an_unknown_finding_and_warns_of_the_version_mismatch()
     {
         const string Unknown = """{"check":"moon","code":"full","severity":"dire","subject":"job/j","cause":"it howls","remedy":"Wait."}""";
 
-        var run = await RunAsync((200, $$"""{"version":"9.0.0","findings":[{{Versions}},{{Unknown}}]}"""));
+        var run = await RunAsync((200, $$"""{"version":"9.0.0","findings":[{{VersionsFinding}},{{Unknown}}]}"""));
 
         Assert.Equal(0, run.ExitCode);
         Assert.Matches(@"versions +warning +the nodes run 9\.0\.0, but this dcron is .*\nmoon +warning +j: it howls\. Wait\.", run.Out);
@@ -32,7 +32,7 @@ public sealed class DoctorSpec
     [Fact]
     public async Task Fails_the_endpoint_check_when_the_server_is_unreachable()
     {
-        var run = await CliRun.OfAsync(["doctor", "-o", "json", "--endpoint", "http://127.0.0.1:1"]);
+        var run = await CliRun.RunAsync(["doctor", "-o", "json", "--endpoint", "http://127.0.0.1:1"]);
 
         Assert.Equal(1, run.ExitCode);
         Assert.StartsWith("""[{"check":"endpoint","status":"fail","finding":"http://127.0.0.1:1 cannot be reached: the connection was refused.""", run.Out);

@@ -46,7 +46,7 @@ public sealed class EventsCommandsSpec
     [Fact]
     public async Task Exits_with_3_when_the_server_is_unreachable()
     {
-        var run = await CliRun.OfAsync(["events", "tail", "--endpoint", "http://127.0.0.1:1"]);
+        var run = await CliRun.RunAsync(["events", "tail", "--endpoint", "http://127.0.0.1:1"]);
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("the connection was refused", run.Error, StringComparison.Ordinal);
     }
@@ -66,5 +66,5 @@ public sealed class EventsCommandsSpec
         "2026-11-24T07:00:00Z  ALARM: the scheduler on node n2 (term 4) is not responding; at least 12 due times have passed")]
     [InlineData("""{"type":"missed"}""", "(some events were missed)")]
     [InlineData("""{"type":"new","x":1}""", """{"type":"new","x":1}""")]
-    public void Formats_each_event_type_as_a_readable_line(string told, string line) => Assert.Equal(line, EventsCommands.Line(JsonElement.Parse(told)));
+    public void Formats_each_event_type_as_a_readable_line(string json, string line) => Assert.Equal(line, EventsCommands.FormatEvent(JsonElement.Parse(json)));
 }

@@ -10,12 +10,12 @@ public sealed class EveryCommandSpec
 {
     private static readonly RootCommand Root = Dcron.Cli.CommandLine.Build(new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System));
 
-    public static TheoryData<string> Verbs => [.. All(Root, "dcron").Where(each => each.Command is Verb).Select(each => each.Path)];
+    public static TheoryData<string> Verbs => [.. SelfAndDescendants(Root, "dcron").Where(each => each.Command is Verb).Select(each => each.Path)];
 
     [Fact]
     public void Every_command_option_and_argument_has_a_description()
     {
-        foreach (var (path, command) in All(Root, "dcron"))
+        foreach (var (path, command) in SelfAndDescendants(Root, "dcron"))
         {
             Assert.True(command.Description is { Length: > 10 } description && description.EndsWith('.'), $"{path} has no description that is a sentence.");
             foreach (var symbol in command.Options.Cast<Symbol>().Concat(command.Arguments)) Assert.False(string.IsNullOrWhiteSpace(symbol.Description), $"{path}: {symbol.Name} has no description.");
@@ -26,7 +26,7 @@ public sealed class EveryCommandSpec
     [MemberData(nameof(Verbs))]
     public async Task Help_of_each_command_shows_a_valid_example(string path)
     {
-        var run = await CliRun.OfAsync([.. path.Split(' ')[1..], "--help"]);
+        var run = await CliRun.RunAsync([.. path.Split(' ')[1..], "--help"]);
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         var example = run.Out.Split("Example:\n")[1].Trim();
@@ -39,7 +39,7 @@ public sealed class EveryCommandSpec
     [Fact]
     public async Task Top_level_help_fits_one_screen_and_names_only_real_commands()
     {
-        var lines = (await CliRun.OfAsync(["--help"])).Out.TrimEnd().Split('\n');
+        var lines = (await CliRun.RunAsync(["--help"])).Out.TrimEnd().Split('\n');
 
         Assert.InRange(lines.Length, 20, 39);
         Assert.All(lines, line => Assert.InRange(line.Length, 0, 80));
@@ -51,9 +51,9 @@ public sealed class EveryCommandSpec
     [Fact]
     public async Task Help_all_lists_every_command()
     {
-        var listed = (await CliRun.OfAsync(["help", "all"])).Out;
+        var listed = (await CliRun.RunAsync(["help", "all"])).Out;
 
-        var commands = All(Root, "dcron").Skip(1).Where(one => one.Command.Parents.All(parent => !parent.Hidden));
+        var commands = SelfAndDescendants(Root, "dcron").Skip(1).Where(one => one.Command.Parents.All(parent => !parent.Hidden));
         Assert.All(commands, one => Assert.Contains($"  {one.Path} ", listed));
     }
 
@@ -73,6 +73,6 @@ public sealed class EveryCommandSpec
         static IEnumerable<string> NamesOf(ParseResult parsed) => parsed.CommandResult.Command.Options.SelectMany(one => one.Aliases.Append(one.Name));
     }
 
-    private static IEnumerable<(string Path, Command Command)> All(Command command, string path) =>
-        command.Subcommands.SelectMany(each => All(each, $"{path} {each.Name}")).Prepend((path, command));
+    private static IEnumerable<(string Path, Command Command)> SelfAndDescendants(Command command, string path) =>
+        command.Subcommands.SelectMany(each => SelfAndDescendants(each, $"{path} {each.Name}")).Prepend((path, command));
 }

@@ -2,9 +2,9 @@ namespace Dcron.Cli.Tests;
 
 public sealed class ExportImportSpec
 {
-    private const string Lines = "{\"name\":\"a\",\"schedule\":\"@daily\"}\n{\"name\":\"b\",\"schedule\":\"@hourly\"}\n";
+    private const string JobLines = "{\"name\":\"a\",\"schedule\":\"@daily\"}\n{\"name\":\"b\",\"schedule\":\"@hourly\"}\n";
 
-    private const string Applied =
+    private const string ApplyResponse =
         """
         {"dryRun":false,"summary":{"created":1,"changed":0,"unchanged":1,"deleted":1,"refused":0},
          "items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"unchanged"},{"job":"old","result":"deleted","unreached":["n2"]}],"next":null}
@@ -18,7 +18,7 @@ public sealed class ExportImportSpec
         {
             File.WriteAllBytes(file, System.Text.Encoding.Latin1.GetBytes("""[{"name": "a", "schedule": "@daily", "work": {"kind": "shell", "command": "echo Größe"}}]"""));
 
-            var run = await CliRun.OfAsync(["import", file]);
+            var run = await CliRun.RunAsync(["import", file]);
 
             Assert.Equal(2, run.ExitCode);
             Assert.Contains("is not valid UTF-8; in windows-1252, line 1, column", run.Error, StringComparison.Ordinal);
@@ -32,23 +32,23 @@ public sealed class ExportImportSpec
     [Fact]
     public async Task Exports_jobs_as_json_lines_or_yaml()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Lines));
+        await using var server = await FakeServer.StartAsync(_ => (200, JobLines));
 
         var lines = await server.RunAsync("export", "--owner", "team a");
         var yaml = await server.RunAsync("export", "-o", "yaml");
 
         Assert.Equal("GET /api/jobs:export?owner=team%20a", server.Requests.First().Request);
-        Assert.Equal((0, Lines, "2 jobs\n"), (lines.ExitCode, lines.Out, lines.Error));
+        Assert.Equal((0, JobLines, "2 jobs\n"), (lines.ExitCode, lines.Out, lines.Error));
         Assert.Equal("- name: a\n  schedule: \"@daily\"\n- name: b\n  schedule: \"@hourly\"\n", yaml.Out);
     }
 
     [Theory]
-    [InlineData(Lines, Lines, "application/x-ndjson")]
+    [InlineData(JobLines, JobLines, "application/x-ndjson")]
     [InlineData("\n[{\"name\":\"a\"}]", "\n[{\"name\":\"a\"}]", "application/json")]
     [InlineData("- name: a\n- name: b\n", "{\"name\":\"a\"}\n{\"name\":\"b\"}\n", "application/x-ndjson")]
     public async Task Import_sends_json_unchanged_and_converts_yaml_to_json(string text, string body, string type)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Applied));
+        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse));
 
         var run = await server.RunAsync(text, ["import", "-"]);
 
@@ -61,9 +61,9 @@ public sealed class ExportImportSpec
     [Fact]
     public async Task A_dry_run_of_import_lists_the_changes()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Applied));
+        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse));
 
-        var run = await server.RunAsync(Lines, ["import", "-", "--owner", "x", "--prune", "--dry-run"]);
+        var run = await server.RunAsync(JobLines, ["import", "-", "--owner", "x", "--prune", "--dry-run"]);
 
         Assert.Equal("POST /api/jobs:apply?owner=x&prune=true&dryRun=true", Assert.Single(server.Requests).Request);
         Assert.Equal("created a\ndeleted old\nwould be: 1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused\n", run.Out);
@@ -72,12 +72,12 @@ public sealed class ExportImportSpec
     [Fact]
     public async Task Export_notes_omitted_state_on_standard_error()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Lines));
+        await using var server = await FakeServer.StartAsync(_ => (200, JobLines));
         server.Notes = ["1 job is paused, which this export does not say.", "Taken out of work, which is not in this export: n2."];
 
         var run = await server.RunAsync("export");
 
-        Assert.Equal((0, Lines), (run.ExitCode, run.Out));
+        Assert.Equal((0, JobLines), (run.ExitCode, run.Out));
         Assert.Equal([.. server.Notes, "2 jobs"], run.ErrorLines);
     }
 
@@ -86,9 +86,9 @@ public sealed class ExportImportSpec
     {
         const string created = "\"result\":\"created\"";
         const string odd = created + ",\"warnings\":[\"no node has the tag dc=mars\"]";
-        await using var server = await FakeServer.StartAsync(_ => (200, Applied.Replace(created, odd, StringComparison.Ordinal)));
+        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse.Replace(created, odd, StringComparison.Ordinal)));
 
-        var run = await server.RunAsync(Lines, ["import", "-"]);
+        var run = await server.RunAsync(JobLines, ["import", "-"]);
 
         Assert.Equal((0, "1 created, 0 changed, 1 unchanged, 1 deleted, 0 refused\n"), (run.ExitCode, run.Out));
         Assert.Equal("document 1, job 'a': no node has the tag dc=mars", run.ErrorLines[0]);
@@ -97,11 +97,11 @@ public sealed class ExportImportSpec
     [Fact]
     public async Task Import_sends_the_paused_option()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Applied));
+        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse));
 
-        await server.RunAsync(Lines, ["import", "-", "--paused"]);
+        await server.RunAsync(JobLines, ["import", "-", "--paused"]);
 
-        Assert.Equal(("POST /api/jobs:apply?paused=true", Lines), Assert.Single(server.Requests));
+        Assert.Equal(("POST /api/jobs:apply?paused=true", JobLines), Assert.Single(server.Requests));
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public sealed class ExportImportSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"summary":{"created":1,"changed":0,"unchanged":0,"deleted":0,"refused":2},"items":[{"item":1,"job":"a","result":"created"},{"item":2,"job":"b","result":"refused","problems":["schedule: is missing","work: is missing"]},{"item":3,"job":null,"result":"refused","problems":["is a number"]}]}"""));
 
-        var run = await server.RunAsync(Lines, ["import", "-"]);
+        var run = await server.RunAsync(JobLines, ["import", "-"]);
 
         Assert.Equal(1, run.ExitCode);
         Assert.Equal(
@@ -124,7 +124,7 @@ public sealed class ExportImportSpec
     [InlineData("import -", "contains no job document")]
     public async Task Import_sends_nothing_after_a_usage_error(string call, string why)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Applied));
+        await using var server = await FakeServer.StartAsync(_ => (200, ApplyResponse));
 
         var run = await server.RunAsync(call.Split(' '));
 

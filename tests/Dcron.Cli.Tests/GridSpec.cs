@@ -26,7 +26,7 @@ public sealed class GridSpec
     {
         var lines = Print(26, "a|" + word).Split('\n')[1..^1];
 
-        Assert.All(lines, line => Assert.True(TextWidth.Of(line) <= 26, line));
+        Assert.All(lines, line => Assert.True(TextWidth.Measure(line) <= 26, line));
         Assert.Equal(word, string.Concat(lines.Select(line => line[5..])));
     }
 
@@ -35,7 +35,7 @@ public sealed class GridSpec
     [InlineData(false, "DOOR  THING\napi   job/a\n")]
     public void Keeps_the_legacy_headings_only_in_piped_output(bool isTerminal, string expected)
     {
-        var output = CliRun.Writer();
+        var output = CliRun.CreateWriter();
         var grid = new Grid("Door", "Thing");
         grid.Add("api", "job/a");
 
@@ -49,7 +49,7 @@ public sealed class GridSpec
     [InlineData(false, "node       n1\ntaken out  n2\n")]
     public void A_detail_view_keeps_the_legacy_labels_only_in_piped_output(bool isTerminal, string expected)
     {
-        var output = CliRun.Writer();
+        var output = CliRun.CreateWriter();
         var facts = new Facts();
         facts.Add("node", "n1");
         facts.Add("downed", piped: "taken out", "n2");
@@ -62,7 +62,7 @@ public sealed class GridSpec
     [Fact]
     public void Colours_status_words()
     {
-        var output = CliRun.Writer();
+        var output = CliRun.CreateWriter();
         var grid = new Grid("Name", "Status");
         grid.Add("a", "up");
         grid.Print(Terminal(output, 80) with { HasColours = true });
@@ -72,7 +72,7 @@ public sealed class GridSpec
 
     private static string Print(int width, params string[] rows)
     {
-        var output = CliRun.Writer();
+        var output = CliRun.CreateWriter();
         var grid = new Grid("Job", "Reason");
         foreach (var row in rows) grid.Add(row.Split('|'));
         grid.Print(Terminal(output, width));

@@ -45,14 +45,14 @@ public sealed class HabitsSpec
     [InlineData("job list --lable a=b", "Unknown option '--lable'. Did you mean '--label'? Run 'dcron job list --help' for usage.")]
     public async Task Suggests_a_similar_command_or_option(string call, string error)
     {
-        var run = await CliRun.OfAsync(call.Split(' '));
+        var run = await CliRun.RunAsync(call.Split(' '));
 
         Assert.Equal(2, run.ExitCode);
         Assert.Contains(error, Assert.Single(run.ErrorLines));
     }
 
     [Fact]
-    public async Task Help_is_also_a_command() => Assert.Equal(await CliRun.OfAsync(["job", "rm", "--help"]), await CliRun.OfAsync(["help", "job", "rm"]));
+    public async Task Help_is_also_a_command() => Assert.Equal(await CliRun.RunAsync(["job", "rm", "--help"]), await CliRun.RunAsync(["help", "job", "rm"]));
 
     [Theory]
     [InlineData("job list -l team=biling -o name", "No jobs match the filters.\n")]

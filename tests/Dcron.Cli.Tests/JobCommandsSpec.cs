@@ -119,14 +119,14 @@ public sealed class JobCommandsSpec
     [InlineData("pause", "POST /api/jobs/backup/pause", "", "paused backup")]
     [InlineData("pause --reason dis\"k", "POST /api/jobs/backup/pause", """{"reason":"dis\"k"}""", "paused backup")]
     [InlineData("resume", "POST /api/jobs/backup/resume", "", "resumed backup")]
-    public async Task Delete_pause_and_resume_each_send_one_request(string verb, string request, string body, string said)
+    public async Task Delete_pause_and_resume_each_send_one_request(string verb, string request, string body, string output)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"executionId":"backup.20261124T070000Z.m1","unreached":["n2","n3"]}"""));
 
         var run = await server.RunAsync(["job", .. verb.Split(' '), "backup"]);
 
         Assert.Equal((request, body), Assert.Single(server.Requests));
-        Assert.Equal((0, said), (run.ExitCode, run.Out.TrimEnd()));
+        Assert.Equal((0, output), (run.ExitCode, run.Out.TrimEnd()));
         Assert.Contains("Not confirmed by n2, n3", run.Error);
     }
 

@@ -185,5 +185,5 @@ public sealed class JobCreateSpec : ApiSpec
     }
 
     private Task<CliRun> RunAsync(string line, string input = "") =>
-        CliRun.OfAsync([.. ShellWords.Split(line, out _)], input, Host.Http.BaseAddress!.ToString());
+        CliRun.RunAsync([.. ShellWords.Split(line, out _)], input, Host.Http.BaseAddress!.ToString());
 }

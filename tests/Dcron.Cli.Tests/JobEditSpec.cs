@@ -8,9 +8,9 @@ public sealed class JobEditSpec
     public async Task Saves_the_edited_job_with_an_If_Match_header()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
-        server.Tag = "\"r3\"";
+        server.ETag = "\"r3\"";
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("@daily", "@hourly"))));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.WithVariables(("EDITOR", SedCommand("@daily", "@hourly"))));
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.Equal(("PUT /api/jobs/backup", """{"name":"backup","schedule":"@hourly","work":{"kind":"noop"}}"""), server.Requests.Last());
@@ -25,7 +25,7 @@ public sealed class JobEditSpec
         var editor = OperatingSystem.IsWindows() ? onWindows : onUnix;
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", editor)));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.WithVariables(("EDITOR", editor)));
 
         Assert.Equal((0, "nothing was changed\n"), (run.ExitCode, run.Error));
         Assert.Single(server.Requests);
@@ -36,7 +36,7 @@ public sealed class JobEditSpec
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Job) : (412, """{"detail":"The job was changed."}"""));
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("@daily", "@hourly"))));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.WithVariables(("EDITOR", SedCommand("@daily", "@hourly"))));
 
         Assert.Equal((1, "dcron: The job was changed (412)"), (run.ExitCode, run.ErrorLines[0]));
         var file = run.ErrorLines[1].Split(" -f ")[1];
@@ -51,8 +51,8 @@ public sealed class JobEditSpec
         await using var server = await FakeServer.StartAsync(request =>
             request.StartsWith("GET", StringComparison.Ordinal) || ++puts > 1 ? (200, Job) : (400, """{"title":"No","errors":{"schedule":["is odd"]}}"""));
 
-        var withEditor = CliRun.With(("VISUAL", Replacing("@daily", "@daily2")));
-        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => withEditor(terminal) with { CanAsk = true });
+        var withEditor = CliRun.WithVariables(("VISUAL", SedCommand("@daily", "@daily2")));
+        var run = await server.RunAsync("\n", ["job", "edit", "backup"], terminal => withEditor(terminal) with { CanPrompt = true });
 
         Assert.Equal((0, 2), (run.ExitCode, puts));
         Assert.Equal("No (400)\n  schedule: is odd\nEdit again? [Y/n] ", run.Error);
@@ -63,7 +63,7 @@ public sealed class JobEditSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Job));
 
-        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", Replacing("backup", "other"))));
+        var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.WithVariables(("EDITOR", SedCommand("backup", "other"))));
 
         Assert.Equal(2, run.ExitCode);
         Assert.StartsWith("dcron: Job 'backup' cannot be renamed", run.Error);
@@ -71,7 +71,7 @@ public sealed class JobEditSpec
     }
 
     // sed on macOS requires the backup suffix. WindowsSpec covers editing on Windows.
-    private static string Replacing(string old, string replacement)
+    private static string SedCommand(string old, string replacement)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs sed");
         return $"sed -i.old s/{old}/{replacement}/";

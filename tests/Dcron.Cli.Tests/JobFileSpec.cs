@@ -76,27 +76,27 @@ public sealed class JobFileSpec
     [InlineData("a: 1\nb: \"\\U8001F600\"", "invalid YAML after this point")]
     [InlineData("a: 1\nb: 2\0\nc: 3", "line 2, column 5")]
     public void Reports_the_position_or_cause_of_a_yaml_error(string yaml, string message) =>
-        Assert.Contains(message, Refusal(yaml, "jobs.yaml"));
+        Assert.Contains(message, ParseError(yaml, "jobs.yaml"));
 
     [Theory]
     [InlineData("""{"name":"a",}""", "line 1, column")]
     [InlineData("{\"name\":\n\"a\"", "line 2")]
     [InlineData("""{"name":"a"} x""", "line 1")]
     [InlineData("// comment\n{}", "line 1")]
-    public void Reports_the_position_of_a_json_error(string json, string message) => Assert.Contains(message, Refusal(json, "jobs.json"));
+    public void Reports_the_position_of_a_json_error(string json, string message) => Assert.Contains(message, ParseError(json, "jobs.json"));
 
     [Theory]
     [InlineData("")]
     [InlineData("# nothing\n")]
     [InlineData("---\n---\n")]
     [InlineData("[]")]
-    public void Refuses_a_file_without_documents(string text) => Assert.Contains("contains no job document", Refusal(text, "standard input"));
+    public void Refuses_a_file_without_documents(string text) => Assert.Contains("contains no job document", ParseError(text, "standard input"));
 
     [Fact]
     public void Refuses_nesting_that_would_exhaust_the_stack()
     {
-        Assert.Contains("too deep", Refusal("a: " + new string('[', 100_000), "jobs.yaml"));
-        Assert.Contains("is not valid JSON", Refusal(new string('[', 100_000), "jobs.json"));
+        Assert.Contains("too deep", ParseError("a: " + new string('[', 100_000), "jobs.yaml"));
+        Assert.Contains("is not valid JSON", ParseError(new string('[', 100_000), "jobs.json"));
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public sealed class JobFileSpec
     {
         var lines = Enumerable.Range(1, 20).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
-        Assert.Contains("alias expansion exceeds the size limit", Refusal("a0: &a0 [x]\n" + string.Join('\n', lines), "jobs.yaml"));
+        Assert.Contains("alias expansion exceeds the size limit", ParseError("a0: &a0 [x]\n" + string.Join('\n', lines), "jobs.yaml"));
     }
 
     [Fact]
@@ -126,12 +126,12 @@ public sealed class JobFileSpec
         var lines = Enumerable.Range(1, 4).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
         Assert.Contains("alias expansion exceeds the size limit",
-            Refusal($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml"));
+            ParseError($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml"));
     }
 
     [Fact]
     public void Refuses_deep_nesting_under_an_anchor_before_reading_all_of_it() =>
-        Assert.Contains("too deep", Refusal("a: &a " + new string('[', 100_000), "jobs.yaml"));
+        Assert.Contains("too deep", ParseError("a: &a " + new string('[', 100_000), "jobs.yaml"));
 
     [Theory]
     [InlineData("{default: 1.10}", "\"1.10\"")]
@@ -155,10 +155,10 @@ public sealed class JobFileSpec
         Assert.Equal(json, Assert.Single(JobFile.Parse(yaml, "jobs.yaml")).Json.GetProperty("inputs")[0].GetProperty("default").GetRawText());
     }
 
-    private static string Refusal(string text, string name)
+    private static string ParseError(string text, string name)
     {
         var failure = Assert.Throws<Failure>(() => JobFile.Parse(text, name));
-        Assert.Equal(ExitCode.WrongCall, failure.ExitCode);
+        Assert.Equal(ExitCode.UsageError, failure.ExitCode);
         return failure.Message;
     }
 }

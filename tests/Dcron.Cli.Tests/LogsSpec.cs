@@ -16,8 +16,8 @@ public sealed class LogsSpec
     public async Task Selects_past_executions_by_job_time_or_id(string call, string output)
     {
         await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET /api/jobs/a/executions", StringComparison.Ordinal)
-            ? (200, $$"""{"items":[{{Armed}},{{Skipped}},{{Ran("06")}},{{Ran("05")}},{{Ran("04")}}]}""")
-            : (200, Ran(request[^7..^5])));
+            ? (200, $$"""{"items":[{{Armed}},{{Skipped}},{{FinishedExecution("06")}},{{FinishedExecution("05")}},{{FinishedExecution("04")}}]}""")
+            : (200, FinishedExecution(request[^7..^5])));
 
         var run = await server.RunAsync(call.Split(' '));
 
@@ -62,7 +62,7 @@ public sealed class LogsSpec
     [Fact]
     public async Task Waits_for_the_first_run_when_following()
     {
-        var answers = new Queue<string>([$$"""{"items":[{{Armed}}]}""", $$"""{"items":[{{Ran("08")}}]}""", Ran("08")]);
+        var answers = new Queue<string>([$$"""{"items":[{{Armed}}]}""", $$"""{"items":[{{FinishedExecution("08")}}]}""", FinishedExecution("08")]);
         await using var server = await FakeServer.StartAsync(_ => (200, answers.Dequeue()));
 
         var run = await server.RunAsync("", ["logs", "a", "-f"], terminal => terminal with { Clock = TimeProvider.System });
@@ -96,7 +96,7 @@ public sealed class LogsSpec
         Assert.Equal((0, "3\n4\n"), (run.ExitCode, run.Out));
     }
 
-    private static string Ran(string hour) => $$"""
+    private static string FinishedExecution(string hour) => $$"""
         {"id":"a.20261124T{{hour}}0000Z","due":"2026-11-24T{{hour}}:00:00Z","outcome":"Failed",
          "attempts":[{"node":"n1","number":1,"state":"ended","outcome":"Failed","startedAt":"2026-11-24T{{hour}}:00:00Z","output":"{{hour}}\n"}]}
         """;

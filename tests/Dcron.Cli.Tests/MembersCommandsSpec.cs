@@ -3,7 +3,7 @@ namespace Dcron.Cli.Tests;
 /// <summary>Commands that inspect nodes, drain them and change cluster membership.</summary>
 public sealed class MembersCommandsSpec
 {
-    private const string Empty = """{"node":"n1","change":"created","running":0,"queued":0,"armed":0,"empty":true}""";
+    private const string DrainedResponse = """{"node":"n1","change":"created","running":0,"queued":0,"armed":0,"empty":true}""";
 
     [Fact]
     public async Task Shows_a_node_with_its_attempts()
@@ -71,20 +71,20 @@ public sealed class MembersCommandsSpec
     [InlineData("drain n1 --reason disk --by ada", "POST /api/nodes/n1/drain", """{"reason":"disk","by":"ada"}""", "drained n1; no attempts remain\n")]
     [InlineData("drain n1 --wait 10m", "POST /api/nodes/n1/drain?wait=10m", "", "drained n1; no attempts remain\n")]
     [InlineData("undrain n1", "POST /api/nodes/n1/undrain", "", "undrained n1\n")]
-    public async Task Drains_and_undrains_a_node(string call, string request, string body, string said)
+    public async Task Drains_and_undrains_a_node(string call, string request, string body, string output)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Empty));
+        await using var server = await FakeServer.StartAsync(_ => (200, DrainedResponse));
 
         var run = await server.RunAsync(["node", .. call.Split(' ')]);
 
         Assert.Equal((request, body), Assert.Single(server.Requests));
-        Assert.Equal((0, said), (run.ExitCode, run.Out));
+        Assert.Equal((0, output), (run.ExitCode, run.Out));
     }
 
     [Fact]
     public async Task Drain_names_the_jobs_that_no_other_node_can_run()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Empty.Replace("}", ""","tiedJobs":["a","b","c","d","e","f"]}""", StringComparison.Ordinal)));
+        await using var server = await FakeServer.StartAsync(_ => (200, DrainedResponse.Replace("}", ""","tiedJobs":["a","b","c","d","e","f"]}""", StringComparison.Ordinal)));
 
         var run = await server.RunAsync("node", "drain", "n1");
 
@@ -122,7 +122,7 @@ public sealed class MembersCommandsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
-        var person = await server.RunAsync("n\n", ["cluster", "down", "n3"], terminal => terminal with { CanAsk = true });
+        var person = await server.RunAsync("n\n", ["cluster", "down", "n3"], terminal => terminal with { CanPrompt = true });
         var script = await server.RunAsync("cluster", "down-unreachable");
 
         Assert.Equal((1, 2, 0), (person.ExitCode, script.ExitCode, server.Requests.Count));
@@ -135,7 +135,7 @@ public sealed class MembersCommandsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
 
-        var person = await server.RunAsync("n\n", ["cluster", "down-unreachable"], terminal => terminal with { CanAsk = true });
+        var person = await server.RunAsync("n\n", ["cluster", "down-unreachable"], terminal => terminal with { CanPrompt = true });
 
         Assert.Empty(server.Requests);
         Assert.StartsWith("Unless their machines are dead, commands may still be running", person.Error);

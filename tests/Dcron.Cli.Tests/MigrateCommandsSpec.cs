@@ -23,7 +23,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
 
         Assert.Equal((0, "2 of 2 jobs copied\n"), (run.ExitCode, run.Out));
         foreach (var word in new[] { "zone: ", "either day", "no tags", "retries: ", "parent_job: the job starts" }) Assert.Contains(word, run.Error);
@@ -37,7 +37,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url + "/v1/", "--endpoint", Endpoint, "--dry-run"]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url + "/v1/", "--endpoint", Endpoint, "--dry-run"]);
 
         Assert.Equal(0, run.ExitCode);
         Assert.Matches(@"(?m)^parent +0 0 1 13 \* 5 +- +yes$", run.Out);
@@ -49,7 +49,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (200, Jobs));
 
-        await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--disabled"]);
+        await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--disabled"]);
 
         Assert.All((await dcron.GetAsync("/v1/jobs")).Json.EnumerateArray(), job => Assert.True(job.GetProperty("disabled").GetBoolean()));
     }
@@ -60,9 +60,9 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
         var jobs = Jobs.Replace("0 0 1 13 * 5", "0 0 1 13 * 9", StringComparison.Ordinal).Replace("\"parent_job\":\"parent\"", "\"parent_job\":\"\"", StringComparison.Ordinal).Replace("\"schedule\":\"\"", "\"schedule\":\"@daily\"", StringComparison.Ordinal);
         await using var dkron = await FakeServer.StartAsync(_ => (200, jobs));
 
-        var stopped = await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
+        var stopped = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint]);
         Assert.Empty(dcron.Client.Commands);
-        var partly = await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--keep-going", "-o", "json"]);
+        var partly = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url, "--endpoint", Endpoint, "--keep-going", "-o", "json"]);
 
         Assert.Equal((1, 1), (stopped.ExitCode, partly.ExitCode));
         Assert.Contains("parent: Job validation failed: can't parse job schedule: end of range (9) above maximum (6): 9.", stopped.Error);
@@ -75,7 +75,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var both = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Jobs) : (503, "No scheduler answers."));
 
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", both.Url, "--endpoint", both.Url]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", both.Url, "--endpoint", both.Url]);
 
         Assert.Equal(3, run.ExitCode);
         Assert.Contains("has no active scheduler", Assert.Single(run.ErrorLines));
@@ -86,7 +86,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     [InlineData("http://127.0.0.1:1", 3)]
     public async Task Reports_an_invalid_or_unreachable_Dkron_address_in_one_line(string address, int exitCode)
     {
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", address, "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", address, "--endpoint", Endpoint]);
 
         Assert.Equal(exitCode, run.ExitCode);
         Assert.Contains(address, Assert.Single(run.ErrorLines));
@@ -97,7 +97,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
 
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal), "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal), "--endpoint", Endpoint]);
 
         Assert.Equal("Basic " + Convert.ToBase64String("me:s@fe"u8), dkron.Headers["Authorization"]);
         Assert.Contains(dkron.Url, run.Error);
@@ -107,7 +107,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     [Fact]
     public async Task Does_not_print_the_password_of_an_invalid_address()
     {
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", "me:secret@old", "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", "me:secret@old", "--endpoint", Endpoint]);
 
         Assert.Equal(2, run.ExitCode);
         Assert.DoesNotContain("secret", run.Error, StringComparison.Ordinal);
@@ -118,7 +118,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     {
         await using var other = await FakeServer.StartAsync(_ => (200, "{}"));
 
-        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", other.Url, "--endpoint", Endpoint]);
+        var run = await CliRun.RunAsync(["migrate", "dkron", "--from", other.Url, "--endpoint", Endpoint]);
 
         Assert.Contains("does not seem to be a Dkron", run.Error);
     }

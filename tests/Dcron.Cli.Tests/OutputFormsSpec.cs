@@ -61,30 +61,30 @@ public sealed class OutputFormsSpec
     [InlineData("a\n\n")]
     [InlineData("a\t\u0000b\u0085\u2028\ud83d\ude00")]
     [InlineData("")]
-    public void Special_strings_round_trip_through_yaml(string text) => AssertReadBack(JsonOutput.Element(json => json.WriteStringValue(text)));
+    public void Special_strings_round_trip_through_yaml(string text) => AssertRoundTrips(JsonOutput.BuildElement(json => json.WriteStringValue(text)));
 
     [Fact]
     public void Random_json_values_round_trip_through_yaml()
     {
         var text = Gen.OneOf(
             Gen.String[Gen.Char["ab 01:#-\n\t'\"*&!%@`{}[],?|>~."], 0, 12],
-            Constant("yes", "null", "~", "1e5", "0x1F", "0o7", ".inf", "<<", "=", "---", "- a", "? a", "2026-01-01"));
+            OneOfTexts("yes", "null", "~", "1e5", "0x1F", "0o7", ".inf", "<<", "=", "---", "- a", "? a", "2026-01-01"));
         var value = Gen.Recursive<string>((depth, inner) => depth >= 3
             ? text.Select(JsonString)
             : Gen.OneOf(
                 text.Select(JsonString),
                 Gen.Long.Select(number => number.ToString()),
-                Constant("true", "false", "null", "1.5", "-2e9"),
+                OneOfTexts("true", "false", "null", "1.5", "-2e9"),
                 inner.Array[0, 3].Select(items => $"[{string.Join(',', items)}]"),
                 inner.Array[0, 3].Select(items => $"{{{string.Join(',', items.Select((item, i) => $"{JsonString("k" + i)}:{item}"))}}}")));
-        value.Seeded().Sample(json => AssertReadBack(JsonElement.Parse(json)));
+        value.Seeded().Sample(json => AssertRoundTrips(JsonElement.Parse(json)));
     }
 
-    private static Gen<string> Constant(params string[] texts) => Gen.Int[0, texts.Length - 1].Select(i => texts[i]);
+    private static Gen<string> OneOfTexts(params string[] texts) => Gen.Int[0, texts.Length - 1].Select(i => texts[i]);
 
     private static string JsonString(string text) => JsonSerializer.Serialize(text);
 
-    private static void AssertReadBack(JsonElement value)
+    private static void AssertRoundTrips(JsonElement value)
     {
         var document = JsonElement.Parse($$"""{"value":{{value.GetRawText()}}}""");
         using var yaml = new StringWriter();

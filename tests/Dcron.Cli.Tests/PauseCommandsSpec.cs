@@ -5,7 +5,7 @@ namespace Dcron.Cli.Tests;
 
 public sealed class PauseCommandsSpec
 {
-    private static readonly string PoolId = PauseRule.IdOf(new JobLabel("pool", "db"));
+    private static readonly string PoolId = PauseRule.GetId(new JobLabel("pool", "db"));
 
     [Fact]
     public async Task Pauses_and_resumes_several_jobs()

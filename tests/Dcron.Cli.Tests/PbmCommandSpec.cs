@@ -32,7 +32,7 @@ public sealed class PbmCommandSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "x\n"));
 
-        var run = await CliRun.OfAsync(["pbm", byUrl ? server.Url : new Uri(server.Url).Authority], "# both\ncluster show\n\ndcron leader\n", "http://127.0.0.1:1");
+        var run = await CliRun.RunAsync(["pbm", byUrl ? server.Url : new Uri(server.Url).Authority], "# both\ncluster show\n\ndcron leader\n", "http://127.0.0.1:1");
 
         Assert.Equal((0, "x\nx\n"), (run.ExitCode, run.Out));
         Assert.Equal(["""{"line":"cluster show"}""", """{"line":"dcron leader"}"""], server.Requests.Select(r => r.Body));
@@ -78,22 +78,22 @@ public sealed class PbmCommandSpec
 
     private static async Task<string> TypeAsync(string url, params object[] typed)
     {
-        var screen = CliRun.Writer();
+        var screen = CliRun.CreateWriter();
         using var terminal = new Terminal(() => Stream.Null, screen, TextWriter.Null, OutIsTerminal: true, ErrorIsTerminal: true, _ => null, TimeProvider.System);
         using var api = new DcronApiClient(new Uri(url));
-        await new PbmPrompt(terminal, api, new Typist(typed)).RunAsync(CancellationToken.None);
+        await new PbmPrompt(terminal, api, new ScriptedKeyboard(typed)).RunAsync(CancellationToken.None);
         return screen.ToString();
     }
 
-    private sealed class Typist(IEnumerable<object> typed) : IKeyboard
+    private sealed class ScriptedKeyboard(IEnumerable<object> typed) : IKeyboard
     {
-        private readonly Queue<ConsoleKeyInfo> keys = new(typed.SelectMany(KeysOf));
+        private readonly Queue<ConsoleKeyInfo> keys = new(typed.SelectMany(ToKeys));
 
         public bool HasKey => false;
 
         public ConsoleKeyInfo Read() => keys.Dequeue();
 
-        private static IEnumerable<ConsoleKeyInfo> KeysOf(object typed) => typed switch
+        private static IEnumerable<ConsoleKeyInfo> ToKeys(object typed) => typed switch
         {
             ConsoleKeyInfo key => [key],
             ConsoleKey key => [new ConsoleKeyInfo(key == ConsoleKey.Enter ? '\r' : '\0', key, shift: false, alt: false, control: false)],

@@ -2,7 +2,7 @@ namespace Dcron.Cli.Tests;
 
 public sealed class RestoreCommandSpec
 {
-    private const string Deleted = """
+    private const string DeletedJobs = """
         {"items":[{"name":"old","deletedAt":"2026-11-01T00:00:00Z","keptUntil":"2026-11-08T00:00:00Z","definition":{"name":"old","schedule":"@daily"}},
                   {"name":"new","deletedAt":"2026-11-07T00:00:00Z","keptUntil":"2026-11-14T00:00:00Z","definition":{"after":{"jobs":["a"]}}}],"next":null}
         """;
@@ -10,7 +10,7 @@ public sealed class RestoreCommandSpec
     [Fact]
     public async Task Restores_jobs_by_name_or_by_deletion_time()
     {
-        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, Deleted) : (201, """{"paused":{"reason":""}}"""));
+        await using var server = await FakeServer.StartAsync(request => request.StartsWith("GET", StringComparison.Ordinal) ? (200, DeletedJobs) : (201, """{"paused":{"reason":""}}"""));
 
         var named = await server.RunAsync("job", "restore", "a", "b");
         var since = await server.RunAsync("job", "restore", "--since", "2026-11-05T00:00:00Z");
@@ -24,7 +24,7 @@ public sealed class RestoreCommandSpec
     public async Task Show_mentions_that_a_missing_job_is_in_the_trash()
     {
         await using var server = await FakeServer.StartAsync(request =>
-            request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, Deleted));
+            request == "GET /api/jobs/old" ? (404, """{"detail":"Job 'old' does not exist."}""") : (200, DeletedJobs));
 
         Assert.Contains("It is in the trash.", (await server.RunAsync("job", "show", "old")).Error, StringComparison.Ordinal);
     }
@@ -32,7 +32,7 @@ public sealed class RestoreCommandSpec
     [Fact]
     public async Task Lists_deleted_jobs()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
+        await using var server = await FakeServer.StartAsync(_ => (200, DeletedJobs));
 
         var run = await server.RunAsync("job", "list", "--deleted");
 
@@ -45,7 +45,7 @@ public sealed class RestoreCommandSpec
     [InlineData("job restore --since yesterday")]
     public async Task Sends_nothing_after_a_usage_error(string call)
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, Deleted));
+        await using var server = await FakeServer.StartAsync(_ => (200, DeletedJobs));
 
         Assert.Equal(2, (await server.RunAsync(call.Split(' '))).ExitCode);
         Assert.Empty(server.Requests);

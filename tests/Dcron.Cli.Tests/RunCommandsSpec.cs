@@ -24,14 +24,14 @@ public sealed class RunCommandsSpec
     [Theory]
     [InlineData("job run backup --wait", "Use 'dcron run', which has --wait")]
     [InlineData("job run backup --dry-run -- --dry-run", "has no option '--dry-run' and passes it to the job")]
-    public async Task Warns_when_an_unknown_option_is_passed_to_the_job(string call, string told)
+    public async Task Warns_when_an_unknown_option_is_passed_to_the_job(string call, string warning)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
         var run = await server.RunAsync(call.Split(' '));
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Contains(told, run.Error);
+        Assert.Contains(warning, run.Error);
         Assert.Single(server.Requests);
     }
 
@@ -52,14 +52,14 @@ public sealed class RunCommandsSpec
     [InlineData("job run backup --input day", "--input must have the form NAME=VALUE")]
     [InlineData("job run backup --input-file pin", "--input-file must have the form NAME=FILE")]
     [InlineData("job run backup --input-file pin=no-such-file", "The file for input pin does not exist")]
-    public async Task Starts_nothing_when_an_input_option_is_invalid(string call, string told)
+    public async Task Starts_nothing_when_an_input_option_is_invalid(string call, string error)
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
 
         var run = await server.RunAsync(call.Split(' '));
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains(told, run.Error);
+        Assert.Contains(error, run.Error);
         Assert.Empty(server.Requests);
     }
 
@@ -68,7 +68,7 @@ public sealed class RunCommandsSpec
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
 
-        await server.RunAsync("", ["job", "run", "backup"], CliRun.With(("USER", "ada")));
+        await server.RunAsync("", ["job", "run", "backup"], CliRun.WithVariables(("USER", "ada")));
 
         Assert.Equal("""{"by":"ada"}""", Assert.Single(server.Requests).Body);
     }
@@ -89,13 +89,13 @@ public sealed class RunCommandsSpec
     [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
     [InlineData("""["n2"],"awaited":["n2"]""", "killing backup.20261124T070000Z on n2; n2 is away, so the kill takes effect there when it returns")]
     [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
-    public async Task Kills_an_execution_and_names_its_nodes(string nodes, string said)
+    public async Task Kills_an_execution_and_names_its_nodes(string nodes, string output)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, $$"""{"executionId":"backup.20261124T070000Z","nodes":{{nodes}}}"""));
 
         var run = await server.RunAsync("execution", "kill", "backup.20261124T070000Z", "--reason", "it hangs", "--by", "ada");
 
-        Assert.Equal((0, said), (run.ExitCode, run.Out.TrimEnd()));
+        Assert.Equal((0, output), (run.ExitCode, run.Out.TrimEnd()));
         Assert.Equal(("POST /api/executions/backup.20261124T070000Z/kill", """{"reason":"it hangs","by":"ada"}"""), Assert.Single(server.Requests));
     }
 

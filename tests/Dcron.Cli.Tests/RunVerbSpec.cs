@@ -78,9 +78,9 @@ public sealed class RunVerbSpec
     [InlineData("not allowed on node n1: a rule", "not allowed on node n1: a rule", true, false)]
     [InlineData("not started: a cause", "not started: a cause", true, false)]
     [InlineData("a cause", "a cause", false, false)]
-    public async Task Prints_a_reason_once_and_suggests_logs_only_if_an_attempt_ran(string reason, string ofAttempt, bool hasStartTime, bool suggestsLogs)
+    public async Task Prints_a_reason_once_and_suggests_logs_only_if_an_attempt_ran(string reason, string attemptReason, bool hasStartTime, bool suggestsLogs)
     {
-        var attempt = new { node = "n1", number = 1, outcome = "Failed", reason = ofAttempt, startedAt = hasStartTime ? "2026-11-24T07:00:00Z" : null };
+        var attempt = new { node = "n1", number = 1, outcome = "Failed", reason = attemptReason, startedAt = hasStartTime ? "2026-11-24T07:00:00Z" : null };
         var execution = JsonSerializer.Serialize(new { id = Id, outcome = "Failed", reason, attempts = new[] { attempt } });
         await using var server = await FakeServer.StartAsync(request => request[0] == 'P' ? (202, Started) : (200, execution));
 

@@ -54,6 +54,6 @@ public sealed class ScheduleWarningsSpec : ApiSpec
         Assert.Equal(!isTerminal, run.Out.Contains("AWS cron expression", StringComparison.Ordinal));
     }
 
-    private Task<CliRun> RunAsync(string line, bool isTerminal) => CliRun.OfAsync(
+    private Task<CliRun> RunAsync(string line, bool isTerminal) => CliRun.RunAsync(
         [.. ShellWords.Split(line, out _)], Document, Host.Http.BaseAddress!.ToString(), terminal => terminal with { OutIsTerminal = isTerminal });
 }

@@ -4,12 +4,12 @@ namespace Dcron.Cli.Tests;
 
 public sealed class StoredReasonsSpec
 {
-    private const string Stored = "exit code 1: it needed more than the 1GiB of dcron.executor.limits.memory";
-    private const string Execution = $$"""{"id":"a.20261124T030000Z","attempts":[{"node":"n1","state":"ended","reason":"{{Stored}}"}]}""";
-    private const string Alert = $$"""{"id":"1","title":"a failed","cause":"{{Stored}}"}""";
+    private const string RawReason = "exit code 1: it needed more than the 1GiB of dcron.executor.limits.memory";
+    private const string Execution = $$"""{"id":"a.20261124T030000Z","attempts":[{"node":"n1","state":"ended","reason":"{{RawReason}}"}]}""";
+    private const string Alert = $$"""{"id":"1","title":"a failed","cause":"{{RawReason}}"}""";
 
     [Theory]
-    [InlineData("job why a", $$"""{"items":[{"outcome":"Failed","reason":"{{Stored}}"}]}""")]
+    [InlineData("job why a", $$"""{"items":[{"outcome":"Failed","reason":"{{RawReason}}"}]}""")]
     [InlineData("job history a", $$"""{"items":[{{Execution}}]}""")]
     [InlineData("execution list", $$"""{"items":[{{Execution}}]}""")]
     [InlineData("execution show a.20261124T030000Z", Execution)]
@@ -22,9 +22,9 @@ public sealed class StoredReasonsSpec
 
         var shown = await server.RunAsync("", args, terminal => terminal with { OutIsTerminal = true, Size = () => (300, 24) });
 
-        Assert.Contains(StoredReason.Display(Stored), shown.Out);
-        Assert.DoesNotContain(Stored, shown.Out);
-        Assert.Contains(Stored, (await server.RunAsync(args)).Out);
-        Assert.Contains(Stored, (await server.RunAsync([.. args, "-o", "json"])).Out);
+        Assert.Contains(StoredReason.Display(RawReason), shown.Out);
+        Assert.DoesNotContain(RawReason, shown.Out);
+        Assert.Contains(RawReason, (await server.RunAsync(args)).Out);
+        Assert.Contains(RawReason, (await server.RunAsync([.. args, "-o", "json"])).Out);
     }
 }

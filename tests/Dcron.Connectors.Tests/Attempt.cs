@@ -23,18 +23,18 @@ internal sealed class Attempt
     /// <param name="settings">HOCON settings under <c>dcron.executor</c>.</param>
     public Attempt(object work, string settings = "", CancellationToken stop = default)
     {
-        Assert.Equal("", Read(JsonSerializer.Serialize(work), out var job));
+        Assert.Equal("", ParseJob(JsonSerializer.Serialize(work), out var job));
         var config = ConfigurationFactory.ParseString($"dcron.executor {{ {settings} }}").WithFallback(DcronSettings.Reference);
-        var rules = NodeRules.Of(RunnerSettings.Read(config), name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
+        var rules = NodeRules.Create(RunnerSettings.Read(config), name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
         var runners = RunnerSet.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
-        End = runners.RunAsync(RunOf(job!, output), stop).AsTask().WaitAsync(Patience, TimeProvider.System, CancellationToken.None);
+        Completion = runners.RunAsync(CreateRun(job!, output), stop).AsTask().WaitAsync(Patience, TimeProvider.System, CancellationToken.None);
     }
 
-    public Task<RunEnd> End { get; }
+    public Task<RunEnd> Completion { get; }
 
     public string Output => output.ToText();
 
-    public static Run RunOf(JobDefinition job, OutputBuffer output)
+    public static Run CreateRun(JobDefinition job, OutputBuffer output)
     {
         var id = new AttemptId(ExecutionId.Scheduled(job.Name, new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)), "n1", 1);
         var armed = new ArmedAttempt(id, id.Execution.Due, Trigger.Schedule, 1, job.Work, null, job.KillGrace, job.History);
@@ -42,34 +42,34 @@ internal sealed class Attempt
     }
 
     /// <returns>The validation problems, one per line.</returns>
-    public static string Read(string work, out JobDefinition? job)
+    public static string ParseJob(string work, out JobDefinition? job)
     {
         JobDocument.TryRead(JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""), JobId.Of("löhne"), out job, out var problems);
         return string.Join('\n', problems);
     }
 
     /// <returns>The attempt's output.</returns>
-    public static async Task<string> SucceedsAsync(object work, string settings = "")
+    public static async Task<string> AssertSucceedsAsync(object work, string settings = "")
     {
         var attempt = new Attempt(work, settings);
-        var end = await attempt.End;
+        var end = await attempt.Completion;
         Assert.True(end.Outcome == Outcome.Succeeded, end.Reason);
         return attempt.Output;
     }
 
-    public static async Task FailsAsync(object work, string reason, string settings = "")
+    public static async Task AssertFailsAsync(object work, string reason, string settings = "")
     {
-        var end = await new Attempt(work, settings).End;
+        var end = await new Attempt(work, settings).Completion;
         Assert.True(end.Outcome == Outcome.Failed && end.Reason.Contains(reason, StringComparison.Ordinal), end.ToString());
     }
 
-    public static async Task StopsAsync(object work, Func<Attempt, bool> when)
+    public static async Task AssertStopsAsync(object work, Func<Attempt, bool> when)
     {
         using var stop = new CancellationTokenSource();
         var attempt = new Attempt(work, stop: stop.Token);
-        await UntilAsync(() => when(attempt) || attempt.End.IsCompleted, () => attempt.Output);
+        await UntilAsync(() => when(attempt) || attempt.Completion.IsCompleted, () => attempt.Output);
         await stop.CancelAsync();
-        Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await attempt.End);
+        Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await attempt.Completion);
     }
 
     public static Task UntilAsync(Func<bool> condition, Func<string> seen) => UntilAsync(() => Task.FromResult(condition()), seen);

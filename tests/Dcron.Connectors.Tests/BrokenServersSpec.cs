@@ -14,24 +14,24 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     [Theory, MemberData(nameof(Kinds))]
     public async Task Names_the_server_that_is_down(string kind)
     {
-        using var down = Ports.Closed();
-        Assert.Matches($"{down.LocalEndPoint}.*refused", (await new Attempt(Work(kind, down.LocalEndPoint!)).End).Reason);
+        using var down = Ports.Reserve();
+        Assert.Matches($"{down.LocalEndPoint}.*refused", (await new Attempt(Work(kind, down.LocalEndPoint!)).Completion).Reason);
     }
 
     [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
     public async Task Can_be_stopped_while_the_server_does_not_respond(string kind)
     {
-        using var silent = Ports.Closed();
+        using var silent = Ports.Reserve();
         silent.Listen();
-        await Attempt.StopsAsync(Work(kind, silent.LocalEndPoint!), _ => silent.Poll(0, SelectMode.SelectRead));
+        await Attempt.AssertStopsAsync(Work(kind, silent.LocalEndPoint!), _ => silent.Poll(0, SelectMode.SelectRead));
     }
 
     [Theory, MemberData(nameof(Kinds))]
     public async Task Stopping_while_waiting_for_the_confirmation_closes_the_connection(string kind)
     {
         await using var relay = RelayTo(kind);
-        await Attempt.StopsAsync(Work(kind, relay.Address), _ => relay.Holds);
-        await Attempt.UntilAsync(() => relay.IsOver, () => "the connection is open");
+        await Attempt.AssertStopsAsync(Work(kind, relay.Address), _ => relay.IsBlocking);
+        await Attempt.UntilAsync(() => relay.IsClosed, () => "the connection is open");
     }
 
     [Theory, MemberData(nameof(Kinds))]
@@ -39,23 +39,23 @@ public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMq
     {
         await using var relay = RelayTo(kind);
         var attempt = new Attempt(Work(kind, relay.Address));
-        await Attempt.UntilAsync(() => relay.Holds || attempt.End.IsCompleted, () => attempt.Output);
-        Assert.True(relay.Holds);
+        await Attempt.UntilAsync(() => relay.IsBlocking || attempt.Completion.IsCompleted, () => attempt.Output);
+        Assert.True(relay.IsBlocking);
 
-        await relay.CutAsync();
+        await relay.DisconnectAsync();
 
-        Assert.Equal(Outcome.Failed, (await attempt.End).Outcome);
+        Assert.Equal(Outcome.Failed, (await attempt.Completion).Outcome);
     }
 
     [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
     public async Task Does_not_connect_when_the_node_forbids_the_kind_or_URL(string kind)
     {
-        using var server = Ports.Closed();
+        using var server = Ports.Reserve();
         server.Listen();
         var work = Work(kind, server.LocalEndPoint!);
 
-        await Attempt.FailsAsync(work, $"dcron.executor.allow.kinds does not allow work of kind '{kind}'", "allow.kinds = [shell, http, foreign]");
-        await Attempt.FailsAsync(work, "dcron.executor.allow.urls does not allow", $"allow.urls = [\"*\", \"!*://{server.LocalEndPoint}\"]");
+        await Attempt.AssertFailsAsync(work, $"dcron.executor.allow.kinds does not allow work of kind '{kind}'", "allow.kinds = [shell, http, foreign]");
+        await Attempt.AssertFailsAsync(work, "dcron.executor.allow.urls does not allow", $"allow.urls = [\"*\", \"!*://{server.LocalEndPoint}\"]");
 
         Assert.False(server.Poll(0, SelectMode.SelectRead));
     }

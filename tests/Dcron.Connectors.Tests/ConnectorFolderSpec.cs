@@ -14,13 +14,13 @@ public sealed class ConnectorFolderSpec
     [InlineData("Akka.dll", "has version 1.5")]
     [InlineData("Dcron.Connectors.Tests.deps.json", "cannot be loaded")]
     [InlineData("Dcron.Connectors.dll", "has no Dcron.Connectors.deps.json")]
-    public void Reports_the_problem_and_remedy_for_an_invalid_directory(string? library, string wrong)
+    public void Reports_the_problem_and_remedy_for_an_invalid_directory(string? library, string problem)
     {
         using var folder = new ServerFolder();
         if (library is not null) File.Copy(Path.Combine(AppContext.BaseDirectory, library), Path.Combine(folder.Root, "Dcron.Connectors.dll"));
 
         var fault = Assert.Throws<ConnectorException>(() => ConnectorFolder.Open(folder.Root));
 
-        Assert.Matches($@"' {wrong}.*; install dcron-connectors [\d.]+ for \S+ there, or set this to off$", fault.Message);
+        Assert.Matches($@"' {problem}.*; install dcron-connectors [\d.]+ for \S+ there, or set this to off$", fault.Message);
     }
 }

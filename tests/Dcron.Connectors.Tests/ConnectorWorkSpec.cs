@@ -48,7 +48,7 @@ public sealed class ConnectorWorkSpec
     [InlineData("""{"kind":"foreign","executor":"dcron-connector:nats"}""", "executor")]
     public void Reports_all_errors_by_field_without_quoting_a_password(string work, string fields)
     {
-        var problems = Attempt.Read(work, out _);
+        var problems = Attempt.ParseJob(work, out _);
 
         Assert.Equal(fields.Split(' ').Select(field => $"work.{field}"), problems.Split('\n').Select(problem => problem.Split(':')[0]));
         Assert.DoesNotContain("hunter2", problems, StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class ConnectorWorkSpec
 
     [Fact]
     public void Warns_of_a_secret_reference_in_a_field_without_substitution() =>
-        Assert.Matches(@"^work\.subject: ", Assert.Single(SecretReferences.Warnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))));
+        Assert.Matches(@"^work\.subject: ", Assert.Single(SecretReferences.GetWarnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))));
 
     [Theory]
     [InlineData("""["nats://a:4222", "nats://b"]""", true)]
@@ -83,20 +83,20 @@ public sealed class ConnectorWorkSpec
         var config = ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference);
         var policy = new ExecutionPolicy(RunnerSettings.Read(config), []);
 
-        Assert.Equal(allowed, Record.Exception(() => policy.CheckWork(Attempt.RunOf(Job(Nats), new OutputBuffer()).Attempt)) is null);
+        Assert.Equal(allowed, Record.Exception(() => policy.CheckWork(Attempt.CreateRun(Job(Nats), new OutputBuffer()).Attempt)) is null);
     }
 
     [Fact]
     public async Task Fails_with_a_remedy_on_a_node_without_connectors()
     {
-        var end = await RunnerSet.All().RunAsync(Attempt.RunOf(Job(Nats), new OutputBuffer()), default);
+        var end = await RunnerSet.All().RunAsync(Attempt.CreateRun(Job(Nats), new OutputBuffer()), default);
 
         Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.Remedy}", end.Reason);
     }
 
     private static JobDefinition Job(string work)
     {
-        Assert.Equal("", Attempt.Read(work, out var job));
+        Assert.Equal("", Attempt.ParseJob(work, out var job));
         return job!;
     }
 }

@@ -22,11 +22,11 @@ public sealed class GrpcSchemaSpec(GrpcServer server)
         """{"extras":[{"@type":"x/google.protobuf.Int64Value","value":9007199254740993}]}""",
         """{"extras":[{"@type":"x/google.protobuf.Int64Value","value":"9007199254740993"}]}""")]
     public async Task Well_known_types_round_trip(string body, string echo) =>
-        Assert.Equal(echo + "\n", await Attempt.SucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body }));
+        Assert.Equal(echo + "\n", await Attempt.AssertSucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body }));
 
     [Fact]
     public Task A_wrapper_type_rejects_a_value_invalid_for_its_underlying_type() =>
-        Attempt.FailsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body = """{"account":1.5}""" }, "work.body.account must be a whole number");
+        Attempt.AssertFailsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", body = """{"account":1.5}""" }, "work.body.account must be a whole number");
 
     [Fact]
     public void Delimited_fields_are_written_and_read_as_groups()
@@ -44,13 +44,13 @@ public sealed class GrpcSchemaSpec(GrpcServer server)
     [Theory]
     [InlineData("validate/validate.proto")]
     [InlineData("google/protobuf/descriptor.proto")]
-    public async Task A_missing_import_that_no_type_needs_is_skipped(string file) => Assert.Equal("{\"i32\":1}\n", await Attempt.SucceedsAsync(Lacking(file)));
+    public async Task A_missing_import_that_no_type_needs_is_skipped(string file) => Assert.Equal("{\"i32\":1}\n", await Attempt.AssertSucceedsAsync(WorkWithMissingImport(file)));
 
     [Fact]
     public Task A_missing_import_that_a_type_needs_is_named_in_the_error() =>
-        Attempt.FailsAsync(Lacking("google/protobuf/any.proto"), "not sent: the server's reflection lacks the imported file 'google/protobuf/any.proto'");
+        Attempt.AssertFailsAsync(WorkWithMissingImport("google/protobuf/any.proto"), "not sent: the server's reflection lacks the imported file 'google/protobuf/any.proto'");
 
-    private object Lacking(string file) =>
+    private object WorkWithMissingImport(string file) =>
         new { kind = "grpc", url = $"{server.Url}/Echo", body = """{"i32":1}""", headers = new Dictionary<string, string> { ["missing-import"] = file } };
 
     private static MessageDescriptor DelimitedNode()

@@ -22,7 +22,7 @@ public sealed class GrpcSpec(GrpcServer server)
         var meant = new JsonParser(JsonParser.Settings.Default.WithTypeRegistry(Types)).Parse<Slip>(body);
         var shown = new JsonFormatter(JsonFormatter.Settings.Default.WithTypeRegistry(Types)).Format(meant);
 
-        var output = await Attempt.SucceedsAsync(Call("Echo", body));
+        var output = await Attempt.AssertSucceedsAsync(GrpcWork("Echo", body));
 
         Assert.Contains(server.Calls, call => call.Slip.Equals(meant));
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(shown), JsonNode.Parse(output)), output);
@@ -34,7 +34,7 @@ public sealed class GrpcSpec(GrpcServer server)
     [InlineData("EchoAll", "", "")]
     [InlineData("EchoAll", """{"i32": 1} {"i32": 2}""", "{\"i32\":1}\n{\"i32\":2}\n")]
     public async Task Writes_one_line_per_response_message(string method, string body, string output) =>
-        Assert.Equal(output, await Attempt.SucceedsAsync(Call(method, body)));
+        Assert.Equal(output, await Attempt.AssertSucceedsAsync(GrpcWork(method, body)));
 
     [Theory]
     [InlineData("Echo", """{"name": 1}""", "work.body.name is no field of billing.Slip, which has: fullName, i32")]
@@ -50,7 +50,7 @@ public sealed class GrpcSpec(GrpcServer server)
     [InlineData("Close", "", "work.url: billing.Payroll has no method 'Close'; it has Echo, EchoAll")]
     [InlineData("../billing.Tax/Echo", "", "work.url: the server has no service 'billing.Tax'; it has billing.Payroll")]
     public Task Names_the_field_that_does_not_match_the_server_schema(string method, string body, string reason) =>
-        Attempt.FailsAsync(Call(method, body), $"not sent: {reason}");
+        Attempt.AssertFailsAsync(GrpcWork(method, body), $"not sent: {reason}");
 
     [Fact]
     public void Reports_a_response_that_cannot_be_decoded() =>
@@ -60,18 +60,18 @@ public sealed class GrpcSpec(GrpcServer server)
     public async Task Decides_the_outcome_by_status_and_masks_secrets_in_responses()
     {
         const string body = """{"fullName": "${secret:bus}"}""";
-        Assert.Equal(RunEnd.Failed("status 6 (AlreadyExists), expected 0: ***", 6), await new Attempt(Call("Refuse", body)).End);
-        Assert.Equal(RunEnd.Succeeded(6), await new Attempt(Call("Refuse", body, 6)).End);
-        await Attempt.FailsAsync(Call("Echo", body, 6), "status 0 (OK), expected 6");
-        await Attempt.FailsAsync(Call("Refuse", $$"""{"fullName": "{{new string('x', 3000)}}"}"""), "the end of the output says why");
-        Assert.Equal("{\"fullName\":\"***\"}\n", await Attempt.SucceedsAsync(Call("Echo", body)));
+        Assert.Equal(RunEnd.Failed("status 6 (AlreadyExists), expected 0: ***", 6), await new Attempt(GrpcWork("Refuse", body)).Completion);
+        Assert.Equal(RunEnd.Succeeded(6), await new Attempt(GrpcWork("Refuse", body, 6)).Completion);
+        await Attempt.AssertFailsAsync(GrpcWork("Echo", body, 6), "status 0 (OK), expected 6");
+        await Attempt.AssertFailsAsync(GrpcWork("Refuse", $$"""{"fullName": "{{new string('x', 3000)}}"}"""), "the end of the output says why");
+        Assert.Equal("{\"fullName\":\"***\"}\n", await Attempt.AssertSucceedsAsync(GrpcWork("Echo", body)));
     }
 
     [Fact]
     public async Task Sends_the_headers_of_the_job_and_of_the_attempt()
     {
         var headers = new Dictionary<string, string> { ["Authorization"] = "${secret:bus}", ["seal-bin"] = "AP8=", ["idempotency-key"] = "own" };
-        await Attempt.SucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", headers });
+        await Attempt.AssertSucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", headers });
 
         var sent = server.Calls.Single(call => call.Headers.GetValue("authorization") == Attempt.Password).Headers;
         Assert.Equal([0, 255], sent.GetValueBytes("seal-bin"));
@@ -82,26 +82,26 @@ public sealed class GrpcSpec(GrpcServer server)
     [Fact]
     public async Task Verifies_the_server_certificate_according_to_the_job_TLS_settings()
     {
-        using var stranger = new ServerFolder();
-        await Attempt.SucceedsAsync(With(new { caFile = server.CaFile }));
-        await Attempt.SucceedsAsync(With(new { skipVerify = true }));
-        await Attempt.FailsAsync(With(null), "certificate");
-        await Attempt.FailsAsync(With(new { caFile = stranger.Certificate }), "certificate");
-        await Attempt.FailsAsync(With(new { caFile = stranger.Key + ".none" }), "work.tls.caFile cannot be read");
+        using var otherCa = new ServerFolder();
+        await Attempt.AssertSucceedsAsync(With(new { caFile = server.CaFile }));
+        await Attempt.AssertSucceedsAsync(With(new { skipVerify = true }));
+        await Attempt.AssertFailsAsync(With(null), "certificate");
+        await Attempt.AssertFailsAsync(With(new { caFile = otherCa.Certificate }), "certificate");
+        await Attempt.AssertFailsAsync(With(new { caFile = otherCa.Key + ".none" }), "work.tls.caFile cannot be read");
 
         object With(object? tls) => new { kind = "grpc", url = $"{server.TlsUrl}/Echo", tls };
     }
 
     [Fact]
     public Task Says_that_the_server_needs_reflection() =>
-        Attempt.FailsAsync(new { kind = "grpc", url = $"{server.UrlWithoutReflection}/Echo", expectedStatus = 12 }, "the server offers no reflection");
+        Attempt.AssertFailsAsync(new { kind = "grpc", url = $"{server.UrlWithoutReflection}/Echo", expectedStatus = 12 }, "the server offers no reflection");
 
     [Fact]
     public async Task Stopping_cancels_the_call_and_fails_even_if_Cancelled_is_expected()
     {
-        await Attempt.StopsAsync(Call("Hang", """{"fullName": "stopped"}""", 1), attempt => attempt.Output.Length > 0);
-        await Attempt.UntilAsync(() => server.Abandoned.Contains("stopped"), () => "the server still has the call");
+        await Attempt.AssertStopsAsync(GrpcWork("Hang", """{"fullName": "stopped"}""", 1), attempt => attempt.Output.Length > 0);
+        await Attempt.UntilAsync(() => server.CancelledCalls.Contains("stopped"), () => "the server still has the call");
     }
 
-    private object Call(string method, string body, int expectedStatus = 0) => new { kind = "grpc", url = $"{server.Url}/{method}", body, expectedStatus };
+    private object GrpcWork(string method, string body, int expectedStatus = 0) => new { kind = "grpc", url = $"{server.Url}/{method}", body, expectedStatus };
 }

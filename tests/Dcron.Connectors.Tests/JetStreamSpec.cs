@@ -12,27 +12,27 @@ public sealed class JetStreamSpec(NatsServer server)
     {
         await CreateStreamAsync("full", maxMessages: 1);
 
-        Assert.Equal("The stream 'full' has stored 3 bytes for the subject 'full.a': sequence 1.\n", await Attempt.SucceedsAsync(To("full.a", "one")));
-        await Attempt.FailsAsync(To("full.a", "two"), "JetStream rejected the message: maximum messages exceeded");
+        Assert.Equal("The stream 'full' has stored 3 bytes for the subject 'full.a': sequence 1.\n", await Attempt.AssertSucceedsAsync(PublishWork("full.a", "one")));
+        await Attempt.AssertFailsAsync(PublishWork("full.a", "two"), "JetStream rejected the message: maximum messages exceeded");
         // The retry of a rejected message must not be accepted as a duplicate.
-        await Attempt.FailsAsync(To("full.a", "two"), "not confirmed");
+        await Attempt.AssertFailsAsync(PublishWork("full.a", "two"), "not confirmed");
 
-        Assert.Equal(1, await CountAsync("full"));
+        Assert.Equal(1, await CountMessagesAsync("full"));
     }
 
     [Fact]
     public async Task Deduplicates_a_retry_but_not_other_messages()
     {
         await CreateStreamAsync("once");
-        await Attempt.SucceedsAsync(To("once.a"));
+        await Attempt.AssertSucceedsAsync(PublishWork("once.a"));
 
-        var retry = await Attempt.SucceedsAsync(To("once.a", headers: [("X-Dcron-Attempt", "2")]));
+        var retry = await Attempt.AssertSucceedsAsync(PublishWork("once.a", headers: [("X-Dcron-Attempt", "2")]));
         Assert.Equal("The stream 'once' already has this message: sequence 1.\n", retry);
-        await Attempt.SucceedsAsync(To("once.a", headers: [("X-Dcron-Execution-Id", "next")]));
-        await Attempt.SucceedsAsync(To("once.a", "another body"));
-        await Attempt.SucceedsAsync(To("once.b"));
+        await Attempt.AssertSucceedsAsync(PublishWork("once.a", headers: [("X-Dcron-Execution-Id", "next")]));
+        await Attempt.AssertSucceedsAsync(PublishWork("once.a", "another body"));
+        await Attempt.AssertSucceedsAsync(PublishWork("once.b"));
 
-        Assert.Equal(4, await CountAsync("once"));
+        Assert.Equal(4, await CountMessagesAsync("once"));
     }
 
     [Fact]
@@ -40,24 +40,24 @@ public sealed class JetStreamSpec(NatsServer server)
     {
         await CreateStreamAsync("own");
 
-        var heard = await server.HearAsync("own.a", () => Attempt.SucceedsAsync(To("own.a", headers: [("Nats-Msg-Id", "mine")])));
+        var received = await server.ReceiveAsync("own.a", () => Attempt.AssertSucceedsAsync(PublishWork("own.a", headers: [("Nats-Msg-Id", "mine")])));
 
-        Assert.Equal("mine", heard.Headers!["Nats-Msg-Id"].ToString());
+        Assert.Equal("mine", received.Headers!["Nats-Msg-Id"].ToString());
     }
 
     [Theory]
     [InlineData("no.stream", "no stream listens on this subject")]
     [InlineData("forbidden", "Permissions Violation for Publish")]
-    public Task Fails_when_no_stream_gets_the_message(string subject, string reason) => Attempt.FailsAsync(To(subject), reason);
+    public Task Fails_when_no_stream_gets_the_message(string subject, string reason) => Attempt.AssertFailsAsync(PublishWork(subject), reason);
 
     [Fact]
     public async Task Publishes_nothing_when_it_could_not_receive_the_acknowledgement()
     {
         await CreateStreamAsync("deaf");
 
-        await Attempt.FailsAsync(To("deaf.a", user: "writer"), "Permissions Violation for Subscription");
+        await Attempt.AssertFailsAsync(PublishWork("deaf.a", user: "writer"), "Permissions Violation for Subscription");
 
-        Assert.Equal(0, await CountAsync("deaf"));
+        Assert.Equal(0, await CountMessagesAsync("deaf"));
     }
 
     [Theory]
@@ -67,13 +67,13 @@ public sealed class JetStreamSpec(NatsServer server)
     public async Task A_reply_from_an_ordinary_subscriber_is_not_an_acknowledgement(string reply)
     {
         Task failing = Task.CompletedTask;
-        var heard = await server.HearAsync("service", () =>
+        var received = await server.ReceiveAsync("service", () =>
         {
-            failing = Attempt.FailsAsync(To("service"), "the reply is not a JetStream acknowledgement");
+            failing = Attempt.AssertFailsAsync(PublishWork("service"), "the reply is not a JetStream acknowledgement");
             return Task.CompletedTask;
         });
 
-        await server.Client.PublishAsync(heard.ReplyTo!, reply);
+        await server.Client.PublishAsync(received.ReplyTo!, reply);
 
         await failing;
     }
@@ -84,35 +84,35 @@ public sealed class JetStreamSpec(NatsServer server)
         await using var silent = await server.Client.SubscribeCoreAsync<byte[]>("silent");
         await server.Client.PingAsync();
 
-        await Attempt.StopsAsync(To("silent"), _ => silent.Msgs.TryRead(out var _));
+        await Attempt.AssertStopsAsync(PublishWork("silent"), _ => silent.Msgs.TryRead(out var _));
     }
 
     [Fact]
     public async Task Fails_when_the_connection_breaks_before_the_acknowledgement()
     {
         await using var relay = new Relay(server.Address, "never-arrives", "PONG\r\n");
-        var attempt = new Attempt(To("cut", "never-arrives", address: relay.Address.ToString()));
-        await Attempt.UntilAsync(() => relay.Holds || attempt.End.IsCompleted, () => attempt.Output);
-        Assert.True(relay.Holds);
+        var attempt = new Attempt(PublishWork("cut", "never-arrives", address: relay.Address.ToString()));
+        await Attempt.UntilAsync(() => relay.IsBlocking || attempt.Completion.IsCompleted, () => attempt.Output);
+        Assert.True(relay.IsBlocking);
 
-        await relay.CutAsync();
+        await relay.DisconnectAsync();
 
-        Assert.Equal(Outcome.Failed, (await attempt.End).Outcome);
+        Assert.Equal(Outcome.Failed, (await attempt.Completion).Outcome);
     }
 
-    private object To(string subject, string body = "x", (string Name, string Value)[]? headers = null, string user = "clerk", string? address = null) => new
+    private object PublishWork(string subject, string body = "x", (string Name, string Value)[]? headers = null, string user = "clerk", string? address = null) => new
     {
         kind = "nats", url = $"nats://{address ?? server.Address}", user, password = "${secret:bus}", jetstream = true, subject, body,
         headers = (headers ?? []).ToDictionary(header => header.Name, header => header.Value),
     };
 
-    private Task<JsonNode> CreateStreamAsync(string name, int maxMessages = -1) => AskAsync(
+    private Task<JsonNode> CreateStreamAsync(string name, int maxMessages = -1) => CallStreamApiAsync(
         $"CREATE.{name}",
         JsonSerializer.Serialize(new { name, subjects = new[] { $"{name}.*" }, storage = "memory", max_msgs = maxMessages, discard = "new" }));
 
-    private async Task<int> CountAsync(string stream) => (int)(await AskAsync($"INFO.{stream}", "{}"))["state"]!["messages"]!;
+    private async Task<int> CountMessagesAsync(string stream) => (int)(await CallStreamApiAsync($"INFO.{stream}", "{}"))["state"]!["messages"]!;
 
-    private async Task<JsonNode> AskAsync(string operation, string request)
+    private async Task<JsonNode> CallStreamApiAsync(string operation, string request)
     {
         var answer = JsonNode.Parse((await server.Client.RequestAsync<string, string>($"$JS.API.STREAM.{operation}", request)).Data!)!;
         Assert.Null(answer["error"]);

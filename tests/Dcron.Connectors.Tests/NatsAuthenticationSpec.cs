@@ -13,15 +13,15 @@ namespace Dcron.Connectors.Tests;
 public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
 {
     private readonly ServerFolder folder = new();
-    private readonly KeyPair user = KeyPair.CreatePair(PrefixByte.User), stranger = KeyPair.CreatePair(PrefixByte.User);
+    private readonly KeyPair user = KeyPair.CreatePair(PrefixByte.User), unknownUser = KeyPair.CreatePair(PrefixByte.User);
 
     [Fact]
     public async Task Authenticates_with_an_NKey()
     {
         var url = await StartAsync($"authorization {{ timeout: 300, users: [{{ nkey: {user.GetPublicKey()} }}] }}");
 
-        await Attempt.SucceedsAsync(new { kind = "nats", url, subject = "pay", nkeySeed = user.GetSeed() });
-        await Attempt.FailsAsync(new { kind = "nats", url, subject = "pay", nkeySeed = stranger.GetSeed() }, "Authorization Violation");
+        await Attempt.AssertSucceedsAsync(new { kind = "nats", url, subject = "pay", nkeySeed = user.GetSeed() });
+        await Attempt.AssertFailsAsync(new { kind = "nats", url, subject = "pay", nkeySeed = unknownUser.GetSeed() }, "Authorization Violation");
     }
 
     [Fact]
@@ -37,8 +37,8 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
             authorization { timeout: 300 }
             """);
 
-        await Attempt.SucceedsAsync(With(user));
-        await Attempt.FailsAsync(With(stranger), "Authorization Violation");
+        await Attempt.AssertSucceedsAsync(With(user));
+        await Attempt.AssertFailsAsync(With(unknownUser), "Authorization Violation");
 
         object With(KeyPair key) => new
         {
@@ -54,7 +54,7 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
     [InlineData("nkeySeed", "${secret:bus}", "must be the seed of a user NKey")]
     [InlineData("nkeySeed", "SU", "must be the seed of a user NKey")]
     [InlineData("nkeySeed", "SUAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA", "must be the seed of a user NKey")]
-    public Task Names_the_credential_field_with_an_invalid_value(string field, string value, string reason) => Attempt.FailsAsync(
+    public Task Names_the_credential_field_with_an_invalid_value(string field, string value, string reason) => Attempt.AssertFailsAsync(
         new Dictionary<string, string> { ["kind"] = "nats", ["url"] = $"nats://{server.Address}", ["subject"] = "pay", [field] = value },
         $"not sent: work.{field} {reason}");
 
@@ -62,11 +62,11 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
     [Fact]
     public async Task Can_begin_with_the_TLS_handshake()
     {
-        using var listener = Ports.Closed();
+        using var listener = Ports.Reserve();
         listener.Listen();
         var proxy = TerminateTlsAsync(listener);
 
-        await Attempt.SucceedsAsync(new
+        await Attempt.AssertSucceedsAsync(new
         {
             kind = "nats", url = $"tls://{listener.LocalEndPoint}", user = "clerk", password = "${secret:bus}", subject = "pay",
             tlsHandshakeFirst = true, tls = new { caFile = folder.Certificate },
@@ -79,13 +79,13 @@ public sealed class NatsAuthenticationSpec(NatsServer server) : IDisposable
     {
         folder.Dispose();
         user.Dispose();
-        stranger.Dispose();
+        unknownUser.Dispose();
     }
 
     private async Task<string> StartAsync(string config)
     {
         folder.Start(NatsServer.Program, ["-c", folder.Write("nats.conf", $"listen: \"127.0.0.1:-1\"\n{config}\n")]);
-        return $"nats://{await folder.SaysAsync(NatsServer.Listens)}";
+        return $"nats://{await folder.WaitForLogAsync(NatsServer.ListenAddressPattern)}";
     }
 
     private async Task TerminateTlsAsync(Socket listener)

@@ -7,14 +7,14 @@ public sealed class NatsSpec(NatsServer server)
     [Fact]
     public async Task Publishes_bytes_with_headers_through_any_reachable_server()
     {
-        using var down = Ports.Closed();
+        using var down = Ports.Reserve();
         var url = $"nats://{down.LocalEndPoint},nats://{server.Address}";
         var work = new { kind = "nats", url, user = "clerk", password = "${secret:bus}", subject = "pay.now", body = "AP8=", base64 = true };
 
-        var heard = await server.HearAsync("pay.now", () => Attempt.SucceedsAsync(work, "allow { kinds = [nats], urls = [\"nats://127.0.0.1:*\"] }"));
+        var received = await server.ReceiveAsync("pay.now", () => Attempt.AssertSucceedsAsync(work, "allow { kinds = [nats], urls = [\"nats://127.0.0.1:*\"] }"));
 
-        Assert.Equal([0, 255], heard.Data);
-        Assert.Equal("1", heard.Headers!["X-Dcron-Attempt"].ToString());
+        Assert.Equal([0, 255], received.Data);
+        Assert.Equal("1", received.Headers!["X-Dcron-Attempt"].ToString());
     }
 
     [Theory]
@@ -22,7 +22,7 @@ public sealed class NatsSpec(NatsServer server)
     [InlineData(Attempt.Password, "forbidden", 1, "Permissions Violation")]
     [InlineData(Attempt.Password, "pay", 5000, "4096")]
     public Task Fails_when_the_server_rejects_the_login_subject_or_size(string password, string subject, int bytes, string reason) =>
-        Attempt.FailsAsync(new { kind = "nats", url = $"nats://{server.Address}", user = "clerk", password, subject, body = new string('x', bytes) }, reason);
+        Attempt.AssertFailsAsync(new { kind = "nats", url = $"nats://{server.Address}", user = "clerk", password, subject, body = new string('x', bytes) }, reason);
 
     [Fact]
     public async Task Connects_over_TLS_and_WebSocket_with_a_token()
@@ -34,13 +34,13 @@ public sealed class NatsSpec(NatsServer server)
             websocket { listen: "127.0.0.1:-1", {{tls}} }
             """)]);
 
-        foreach (var url in new[] { $"tls://{await folder.SaysAsync(NatsServer.Listens)}", await folder.SaysAsync(@"wss://\S+") })
+        foreach (var url in new[] { $"tls://{await folder.WaitForLogAsync(NatsServer.ListenAddressPattern)}", await folder.WaitForLogAsync(@"wss://\S+") })
         {
-            await Attempt.SucceedsAsync(new { kind = "nats", url, subject = "pay", token = "sesame", tls = new { caFile = folder.Certificate } });
-            await Attempt.FailsAsync(new { kind = "nats", url, subject = "pay", token = "sesame" }, "certificate");
+            await Attempt.AssertSucceedsAsync(new { kind = "nats", url, subject = "pay", token = "sesame", tls = new { caFile = folder.Certificate } });
+            await Attempt.AssertFailsAsync(new { kind = "nats", url, subject = "pay", token = "sesame" }, "certificate");
         }
 
-        await Attempt.FailsAsync(new { kind = "nats", url = $"tls://{server.Address}", subject = "pay" }, "does not support TLS");
+        await Attempt.AssertFailsAsync(new { kind = "nats", url = $"tls://{server.Address}", subject = "pay" }, "does not support TLS");
     }
 
     [Fact]
@@ -48,6 +48,6 @@ public sealed class NatsSpec(NatsServer server)
     {
         await using var relay = new Relay(server.Address, "lost.message", $"-ERR 'not with {Attempt.Password}'\r\nPONG\r\n");
         var work = new { kind = "nats", url = $"nats://{relay.Address}", user = "clerk", password = Attempt.Password, subject = "lost.message" };
-        await Attempt.FailsAsync(work, "not with ***");
+        await Attempt.AssertFailsAsync(work, "not with ***");
     }
 }

@@ -8,7 +8,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
     [Fact]
     public async Task Declares_the_queue_and_publishes_the_message_to_it()
     {
-        var output = await Attempt.SucceedsAsync(To("made", ("declareQueue", true), ("contentType", "text/csv"), ("messageId", "m1")));
+        var output = await Attempt.AssertSucceedsAsync(PublishWork("made", ("declareQueue", true), ("contentType", "text/csv"), ("messageId", "m1")));
 
         var got = (await server.Channel.BasicGetAsync("made", autoAck: true))!;
         Assert.Equal("The broker has confirmed 4 bytes for the queue 'made'.\n", output);
@@ -23,7 +23,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
         var quorum = new Dictionary<string, object?> { ["x-queue-type"] = "quorum" };
         await server.Channel.QueueDeclareAsync("replicated", durable: true, exclusive: false, autoDelete: false, quorum);
 
-        await Attempt.SucceedsAsync(To("replicated", ("declareQueue", true), ("durable", false)));
+        await Attempt.AssertSucceedsAsync(PublishWork("replicated", ("declareQueue", true), ("durable", false)));
 
         Assert.NotNull(await server.Channel.BasicGetAsync("replicated", autoAck: true));
     }
@@ -34,7 +34,7 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
         await server.Channel.QueueDeclareAsync("fanned", durable: true, exclusive: false, autoDelete: false);
         await server.Channel.QueueBindAsync("fanned", "amq.fanout", "");
 
-        await Attempt.SucceedsAsync(To("", ("exchange", "amq.fanout")));
+        await Attempt.AssertSucceedsAsync(PublishWork("", ("exchange", "amq.fanout")));
 
         Assert.Equal("", (await server.Channel.BasicGetAsync("fanned", autoAck: true))!.RoutingKey);
     }
@@ -46,28 +46,28 @@ public sealed class RabbitMqSpec(RabbitMqServer server)
         await server.Channel.QueueDeclareAsync("small", durable: true, exclusive: false, autoDelete: false, one);
         await server.Channel.QueueBindAsync("small", "amq.topic", "pay.*");
 
-        await Attempt.SucceedsAsync(To("pay.now", ("exchange", "amq.topic")));
-        await Attempt.FailsAsync(To("pay.now", ("exchange", "amq.topic")), "the broker has refused the message");
+        await Attempt.AssertSucceedsAsync(PublishWork("pay.now", ("exchange", "amq.topic")));
+        await Attempt.AssertFailsAsync(PublishWork("pay.now", ("exchange", "amq.topic")), "the broker has refused the message");
     }
 
     [Fact]
     public async Task Fails_for_a_wrong_queue_exchange_password_or_vhost()
     {
-        await Attempt.FailsAsync(To("nowhere"), "the message for the queue 'nowhere' reached no queue");
-        await Attempt.FailsAsync(To("q", ("exchange", "none")), "no exchange 'none'");
-        await Attempt.FailsAsync(To("q", ("password", "wrong")), "ACCESS_REFUSED");
-        await Attempt.FailsAsync(To("q", ("url", $"amqp://{server.Address}/other")), "vhost other not found");
+        await Attempt.AssertFailsAsync(PublishWork("nowhere"), "the message for the queue 'nowhere' reached no queue");
+        await Attempt.AssertFailsAsync(PublishWork("q", ("exchange", "none")), "no exchange 'none'");
+        await Attempt.AssertFailsAsync(PublishWork("q", ("password", "wrong")), "ACCESS_REFUSED");
+        await Attempt.AssertFailsAsync(PublishWork("q", ("url", $"amqp://{server.Address}/other")), "vhost other not found");
     }
 
     [Fact]
     public async Task Verifies_the_server_certificate_according_to_the_job_TLS_settings()
     {
         var url = ("url", $"amqps://{server.TlsAddress}/%2F");
-        await Attempt.SucceedsAsync(To("nowhere", url, ("mandatory", false), ("tls", new { caFile = server.CaFile })));
-        await Attempt.FailsAsync(To("nowhere", url), "certificate");
+        await Attempt.AssertSucceedsAsync(PublishWork("nowhere", url, ("mandatory", false), ("tls", new { caFile = server.CaFile })));
+        await Attempt.AssertFailsAsync(PublishWork("nowhere", url), "certificate");
     }
 
-    private Dictionary<string, object> To(string key, params (string Field, object Value)[] more)
+    private Dictionary<string, object> PublishWork(string key, params (string Field, object Value)[] more)
     {
         var work = new Dictionary<string, object>
         {

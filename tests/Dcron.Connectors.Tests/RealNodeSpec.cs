@@ -8,7 +8,7 @@ namespace Dcron.Connectors.Tests;
 
 public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit, KafkaCluster kafka) : IAsyncLifetime
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-connectors-").FullName;
+    private readonly string dataDirectory = Directory.CreateTempSubdirectory("dcron-connectors-").FullName;
     private TestNode node = null!;
 
     [Fact]
@@ -19,11 +19,11 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         var answer = await RunAsync("grpc", new() { ["url"] = $"{service}/Echo", ["body"] = """{"iban": "of Dkron"}""", ["timeout"] = "300" });
         Assert.Equal("""{"iban":"of Dkron"}""", answer.Trim());
 
-        var heard = await nats.HearAsync("dkron", () => RunAsync("nats", new()
+        var received = await nats.ReceiveAsync("dkron", () => RunAsync("nats", new()
         {
             ["url"] = nats.Address, ["subject"] = "dkron", ["message"] = "hello", ["userName"] = "clerk", ["password"] = Attempt.Password, ["debug"] = "true",
         }));
-        Assert.Equal("hello"u8, heard.Data!);
+        Assert.Equal("hello"u8, received.Data!);
 
         await RunAsync("rabbitmq", new()
         {
@@ -33,7 +33,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         Assert.Equal([0, 255], (await rabbit.Channel.BasicGetAsync("dkron", autoAck: true))!.Body.ToArray());
 
         await RunAsync("kafka", new() { ["brokerAddress"] = kafka.Brokers, ["topic"] = "dkron", ["message"] = "hello" });
-        var record = kafka.First("dkron");
+        var record = kafka.ConsumeFirst("dkron");
         // The FNV-1a hash of an empty key is -2128831035. Dkron uses the absolute remainder as the partition.
         Assert.Equal(("", "hello", 3), (record.Message.Key, record.Message.Value, record.Partition.Value));
 
@@ -44,10 +44,10 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
 
     public async ValueTask InitializeAsync()
     {
-        var program = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null ? Path.Combine(OutputOf("Dcron.Node"), "dcrond.dll") : TestNode.Program;
+        var program = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null ? Path.Combine(GetBuildDirectory("Dcron.Node"), "dcrond.dll") : TestNode.Program;
         var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{FreePorts.Next()}") };
         node = new TestNode("connectors", http, new Command(
-            "dotnet", program, $"--set=dcron.executor.connectors={OutputOf("Dcron.Connectors")}", $"--set=dcron.data-dir={folder}",
+            "dotnet", program, $"--set=dcron.executor.connectors={GetBuildDirectory("Dcron.Connectors")}", $"--set=dcron.data-dir={dataDirectory}",
             $"--set=dcron.http.port={http.BaseAddress.Port}", $"--set=akka.remote.dot-netty.tcp.port={FreePorts.Next()}"));
         await node.UntilReadyAsync();
     }
@@ -55,10 +55,10 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
     public async ValueTask DisposeAsync()
     {
         await node.DisposeAsync();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(dataDirectory, recursive: true);
     }
 
-    private static string OutputOf(string project) => typeof(RealNodeSpec).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+    private static string GetBuildDirectory(string project) => typeof(RealNodeSpec).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
         .Single(one => one.Key == "Output").Value!.Replace("/PROJECT/", $"/{project}/", StringComparison.Ordinal);
 
     /// <returns>The output, as Dkron's API shows it.</returns>
@@ -68,7 +68,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         await PostAsync("/v1/jobs", new { name, schedule = "@manually", executor, executor_config = config });
         await PostAsync($"/v1/jobs/{name}", new { });
         JsonNode? ended = null;
-        await Attempt.UntilAsync(async () => (ended = await EndedAsync(name)) is not null, () => node.Log);
+        await Attempt.UntilAsync(async () => (ended = await FindFinishedExecutionAsync(name)) is not null, () => node.Log);
         Assert.True((bool)ended!["success"]! == succeeds, ended.ToString());
         return ended["output"]!.ToString();
     }
@@ -82,7 +82,7 @@ public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServe
         },
         () => $"{path}\n{node.Log}");
 
-    private async Task<JsonNode?> EndedAsync(string name)
+    private async Task<JsonNode?> FindFinishedExecutionAsync(string name)
     {
         using var answer = await node.Http.GetAsync($"/v1/jobs/{name}/executions");
         var all = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonArray>() : null;

@@ -50,9 +50,9 @@ public sealed class ResponseReadingSpec
     [Fact]
     public void Every_response_type_round_trips() => Assert.All(Records, type =>
     {
-        var written = JsonSerializer.Serialize(Read(type, SampleOf(type).ToJsonString()), type, ApiJson.Writer<JobResponse>().Options);
+        var written = JsonSerializer.Serialize(Read(type, CreateSample(type).ToJsonString()), type, ApiJson.Writer<JobResponse>().Options);
 
-        Assert.True(JsonNode.DeepEquals(SampleOf(type), JsonNode.Parse(written)), $"{type.Name}: {written}");
+        Assert.True(JsonNode.DeepEquals(CreateSample(type), JsonNode.Parse(written)), $"{type.Name}: {written}");
     });
 
     [Theory]
@@ -66,17 +66,17 @@ public sealed class ResponseReadingSpec
     [InlineData("""{"open": [{"environment": []}]}""")]
     public void A_value_of_the_wrong_type_is_rejected(string json) => Assert.Throws<JsonException>(() => Read<JobResponse>(json));
 
-    private static JsonNode SampleOf(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch
+    private static JsonNode CreateSample(Type declared) => (Nullable.GetUnderlyingType(declared) ?? declared) switch
     {
         var type when type == typeof(string) || type == typeof(JsonElement) => "text",
         var type when type == typeof(bool) => true,
         var type when type == typeof(DateOnly) => "2026-11-24",
         var type when type == typeof(DateTimeOffset) || type == typeof(DateTime) => "2026-11-24T07:00:00.004Z",
         { IsValueType: true } => 7,
-        { GenericTypeArguments: [var item] } => new JsonArray(SampleOf(item)),
-        { GenericTypeArguments: [_, var value] } => new JsonObject { ["Key"] = SampleOf(value) },
+        { GenericTypeArguments: [var item] } => new JsonArray(CreateSample(item)),
+        { GenericTypeArguments: [_, var value] } => new JsonObject { ["Key"] = CreateSample(value) },
         var type => new JsonObject(type.GetProperties().Where(member => member.Name != nameof(DocumentResponse.Document))
-            .Select(member => KeyValuePair.Create(JsonNamingPolicy.CamelCase.ConvertName(member.Name), (JsonNode?)SampleOf(member.PropertyType)))),
+            .Select(member => KeyValuePair.Create(JsonNamingPolicy.CamelCase.ConvertName(member.Name), (JsonNode?)CreateSample(member.PropertyType)))),
     };
 
     private static T Read<T>(string json) => ResponseReader.Read<T>(JsonElement.Parse(json));

@@ -6,7 +6,7 @@ namespace Dcron.Core.Tests;
 /// <summary>Enforces the layers in docs/internals/contributing.md. FolderCyclesSpec checks the directories within each project.</summary>
 public sealed class ArchitectureSpec
 {
-    private static readonly Dictionary<string, string[]> Allowed = new()
+    private static readonly Dictionary<string, string[]> AllowedReferences = new()
     {
         ["Akka.Persistence.Etcd"] = [],
         ["Dcron.Core"] = [],
@@ -32,7 +32,7 @@ public sealed class ArchitectureSpec
     [Theory, MemberData(nameof(Projects))]
     public void A_project_references_only_the_allowed_projects(string project)
     {
-        Assert.True(Allowed.TryGetValue(project, out var allowed), $"{project} is a new project: list it here and in docs/internals/contributing.md.");
+        Assert.True(AllowedReferences.TryGetValue(project, out var allowed), $"{project} is a new project: list it here and in docs/internals/contributing.md.");
 
         var referred = References(project, "ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Replace('\\', '/'))).ToHashSet();
         Assert.Subset(allowed!.ToHashSet(), referred);
@@ -54,7 +54,7 @@ public sealed class ArchitectureSpec
     [Theory, MemberData(nameof(Projects))]
     public void Keeps_ASP_NET_in_the_adapters_and_the_host(string project) => Assert.Equal(
         project is "Dcron.Api" or "Dcron.Ui" or "Dcron.Node",
-        References(project, "FrameworkReference").Any() || Project(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk");
+        References(project, "FrameworkReference").Any() || LoadProject(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk");
 
     [Fact]
     public void The_host_project_has_at_most_10000_lines() => Assert.InRange(
@@ -63,8 +63,8 @@ public sealed class ArchitectureSpec
     [Theory]
     [InlineData("Google.Protobuf", "^(Wire|AkkaInternals/Frames)/")]
     [InlineData("Dcron.Actors.Wire.Proto", "^Wire/")]
-    public void Keeps_Protobuf_out_of_the_actors(string what, string folders) =>
-        Assert.All(UsersOf(what, "Dcron.Actors"), user => Assert.Matches(folders, user));
+    public void Keeps_Protobuf_out_of_the_actors(string forbiddenNamespace, string folders) =>
+        Assert.All(FindFilesImporting(forbiddenNamespace, "Dcron.Actors"), user => Assert.Matches(folders, user));
 
     [Fact]
     public void Keeps_Akka_internals_in_one_directory() => Assert.All(
@@ -84,7 +84,7 @@ public sealed class ArchitectureSpec
     [InlineData("Dcron.Node", "MudBlazor")]
     [InlineData("Akka.Persistence.Etcd/Client", "Akka.Persistence.Etcd.Journal")]
     [InlineData("Akka.Persistence.Etcd/Journal", "Akka.Persistence.Etcd.Snapshot")]
-    public void A_directory_does_not_import_a_forbidden_namespace(string folder, string what) => Assert.Empty(UsersOf(what, folder));
+    public void A_directory_does_not_import_a_forbidden_namespace(string folder, string what) => Assert.Empty(FindFilesImporting(what, folder));
 
     [Fact]
     public void Downs_nodes_in_one_place() =>
@@ -99,15 +99,15 @@ public sealed class ArchitectureSpec
         select Path.GetRelativePath(Repository.PathOf("src"), file).Replace('\\', '/');
 
     /// <summary>Files in a directory of src that import the namespace. Paths are relative to that directory.</summary>
-    private static IEnumerable<string> UsersOf(string what, string folder)
+    private static IEnumerable<string> FindFilesImporting(string namespaceName, string folder)
     {
         var path = Path.Combine(Repository.Root, "src", folder);
-        var uses = new Regex($@"^@?using (static |\w+ = )?{Regex.Escape(what)}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(10));
+        var uses = new Regex($@"^@?using (static |\w+ = )?{Regex.Escape(namespaceName)}\b", RegexOptions.Multiline, TimeSpan.FromSeconds(10));
         return SourceTree.FilesIn(path).Where(file => uses.IsMatch(File.ReadAllText(file))).Select(file => Path.GetRelativePath(path, file).Replace('\\', '/'));
     }
 
     private static IEnumerable<string> References(string project, string kind) =>
-        Project(project).Descendants(kind).Select(e => e.Attribute("Include")!.Value);
+        LoadProject(project).Descendants(kind).Select(e => e.Attribute("Include")!.Value);
 
-    private static XDocument Project(string name) => XDocument.Load(Path.Combine(Repository.Root, "src", name, name + ".csproj"));
+    private static XDocument LoadProject(string name) => XDocument.Load(Path.Combine(Repository.Root, "src", name, name + ".csproj"));
 }

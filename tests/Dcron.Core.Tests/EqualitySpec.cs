@@ -18,7 +18,7 @@ namespace Dcron.Core.Tests;
 /// <summary>Records with collections implement Equals themselves, because collections compare by reference. If Equals omits a member, an edit of that member is ignored, because saving an equal job changes nothing.</summary>
 public sealed class EqualitySpec
 {
-    private static readonly ImmutableSortedDictionary<string, string> NoPairs = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<string, string>.Empty;
 
     private static readonly Dictionary<string, object> Samples = new object[]
     {
@@ -31,7 +31,7 @@ public sealed class EqualitySpec
         RunOverrides.None,
         new JobInput("region", InputKind.Text),
         new CalendarDefinition { Name = CalendarId.Of("holidays") },
-        Blackout.OfAll,
+        Blackout.AllJobs,
         new NodeIdentity("c1", "n1", []),
         new JobSlots(JobId.Of("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
@@ -39,7 +39,7 @@ public sealed class EqualitySpec
     }.ToDictionary(sample => sample.GetType().Name);
 
     // Values that no sample has. Each call creates a new instance, so collections are equal only by content.
-    private static readonly Dictionary<Type, Func<object>> Others = new()
+    private static readonly Dictionary<Type, Func<object>> OtherValues = new()
     {
         [typeof(string)] = () => "other",
         [typeof(bool)] = () => true,
@@ -60,8 +60,8 @@ public sealed class EqualitySpec
         [typeof(MisfirePolicy)] = () => MisfirePolicy.Default with { Policy = CatchUp.All },
         [typeof(RetryPolicy)] = () => RetryPolicy.None with { Attempts = 7 },
         [typeof(HistoryPolicy)] = () => HistoryPolicy.Default with { Keep = 7 },
-        [typeof(Blackout)] = () => new Blackout(NoPairs.Add("name", "value")),
-        [typeof(ImmutableSortedDictionary<string, string>)] = () => NoPairs.Add("name", "value"),
+        [typeof(Blackout)] = () => new Blackout(EmptyMap.Add("name", "value")),
+        [typeof(ImmutableSortedDictionary<string, string>)] = () => EmptyMap.Add("name", "value"),
         [typeof(ImmutableSortedSet<DateOnly>)] = () => ImmutableSortedSet.Create(new DateOnly(2026, 3, 2)),
         [typeof(ImmutableSortedSet<YearlyDate>)] = () => ImmutableSortedSet.Create(new YearlyDate(3, 2)),
         [typeof(ImmutableSortedSet<DayOfWeek>)] = () => ImmutableSortedSet.Create(DayOfWeek.Monday),
@@ -72,12 +72,12 @@ public sealed class EqualitySpec
             ImmutableArray.Create(new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Of("j")), TimeSpan.FromMinutes(7))),
         [typeof(ImmutableArray<JobInput>)] = () => ImmutableArray.Create(new JobInput("region", InputKind.Text)),
         [typeof(ImmutableArray<OutputCopy>)] = () => ImmutableArray.Create(new OutputCopy(OutputPlace.Log)),
-        [typeof(ImmutableArray<NoCandidate>)] = () => ImmutableArray.Create(new NoCandidate("n1", "it was being drained")),
+        [typeof(ImmutableArray<RejectedCandidate>)] = () => ImmutableArray.Create(new RejectedCandidate("n1", "it was being drained")),
         [typeof(ImmutableArray<SlotRequest>)] = () =>
             ImmutableArray.Create(new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of("j"), Story.Noon), "n1", 1), Story.Noon, 1)),
     };
 
-    public static TheoryData<string> Records => [.. typeof(JobDefinition).Assembly.GetTypes().Where(WritesItsOwnEquals).Select(type => type.Name)];
+    public static TheoryData<string> Records => [.. typeof(JobDefinition).Assembly.GetTypes().Where(HasCustomEquals).Select(type => type.Name)];
 
     [Theory, MemberData(nameof(Records))]
     public void Equals_compares_every_member_by_value(string record)
@@ -88,24 +88,24 @@ public sealed class EqualitySpec
         Assert.NotEmpty(members);
         Assert.All(members, member =>
         {
-            var (one, another) = (Changed(sample, member), Changed(sample, member));
+            var (one, another) = (CopyWithChangedMember(sample, member), CopyWithChangedMember(sample, member));
             Assert.False(sample.Equals(one), $"{record} forgets {member.Name}.");
             Assert.True(one.Equals(another), $"{record} compares {member.Name} by reference.");
             Assert.Equal(one.GetHashCode(), another.GetHashCode());
         });
     }
 
-    private static bool WritesItsOwnEquals(Type type) =>
+    private static bool HasCustomEquals(Type type) =>
         type.GetMethod("<Clone>$") is not null
         && type.GetMethod(nameof(Equals), BindingFlags.Instance | BindingFlags.Public | BindingFlags.DeclaredOnly, [type]) is { } equals
         && equals.GetCustomAttribute<CompilerGeneratedAttribute>() is null;
 
-    private static object Changed(object sample, PropertyInfo member)
+    private static object CopyWithChangedMember(object sample, PropertyInfo member)
     {
         var copy = sample.GetType().GetMethod("<Clone>$")!.Invoke(sample, null)!;
-        member.SetValue(copy, Another(Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType));
+        member.SetValue(copy, CreateOtherValue(Nullable.GetUnderlyingType(member.PropertyType) ?? member.PropertyType));
         return copy;
     }
 
-    private static object Another(Type type) => type.IsEnum ? Enum.GetValues(type).Cast<object>().Last() : Others[type]();
+    private static object CreateOtherValue(Type type) => type.IsEnum ? Enum.GetValues(type).Cast<object>().Last() : OtherValues[type]();
 }

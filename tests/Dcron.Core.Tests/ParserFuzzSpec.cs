@@ -48,15 +48,15 @@ public sealed class ParserFuzzSpec
     public static TheoryData<string> Parsers => ["schedule", "crontab", "job document"];
 
     [Theory, MemberData(nameof(Parsers))]
-    public Task Survives_fuzzing(string parser) => FuzzerOf(parser).RunAsync(inputs: 3000);
+    public Task Survives_fuzzing(string parser) => CreateFuzzer(parser).RunAsync(inputs: 3000);
 
     [Theory(Explicit = true), MemberData(nameof(Parsers))]
-    public Task Survives_fuzzing_for_longer(string parser) => FuzzerOf(parser).ExploreAsync(Parsers.Count);
+    public Task Survives_fuzzing_for_longer(string parser) => CreateFuzzer(parser).ExploreAsync(Parsers.Count);
 
-    private static Fuzzer FuzzerOf(string parser) => parser switch
+    private static Fuzzer CreateFuzzer(string parser) => parser switch
     {
-        "schedule" => Fuzzer.OfText(Schedules, ParseSchedule),
-        "crontab" => Fuzzer.OfText(Crontabs, ParseCrontab),
+        "schedule" => Fuzzer.ForText(Schedules, ParseSchedule),
+        "crontab" => Fuzzer.ForText(Crontabs, ParseCrontab),
         _ => new Fuzzer([.. Documents.Select(Encoding.UTF8.GetBytes)], ParseDocument),
     };
 
@@ -66,8 +66,8 @@ public sealed class ParserFuzzSpec
         if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Of("a"), out var schedule, out var problems))
             return problems.Any(problem => problem.Message.Contains("; in Dcron, write", StringComparison.Ordinal));
         Assert.False(schedule.Next(Now) <= Now);
-        Assert.NotEmpty(ScheduleWords.Of(schedule));
-        Assert.All(ScheduleWarnings.Of(schedule), warning => Assert.NotEmpty(warning));
+        Assert.NotEmpty(ScheduleWords.Describe(schedule));
+        Assert.All(ScheduleWarnings.Collect(schedule), warning => Assert.NotEmpty(warning));
         return true;
     }
 
@@ -75,26 +75,26 @@ public sealed class ParserFuzzSpec
     {
         var crontab = CrontabReader.Read(text, new CrontabOptions());
         var jobs = crontab.Jobs.Select(job => job.Definition).Take(20).ToList();
-        if (crontab.Notes.IsEmpty) jobs.ForEach(Use);
+        if (crontab.Notes.IsEmpty) jobs.ForEach(AssertUsable);
         CrontabWriter.Write(jobs, system: true);
         return jobs.Count > 0;
     }
 
     private static bool ParseDocument(byte[] bytes)
     {
-        if (Json(bytes) is not { } json || !JobDocument.TryRead(json, null, out var job, out _)) return false;
-        Use(job);
+        if (TryParseJson(bytes) is not { } json || !JobDocument.TryRead(json, null, out var job, out _)) return false;
+        AssertUsable(job);
         return true;
     }
 
     // Revisions and the trash store a job as its document, so the document must parse again.
-    private static void Use(JobDefinition job)
+    private static void AssertUsable(JobDefinition job)
     {
         Assert.False(job.NextDue(Now) <= Now);
         Assert.True(JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out _));
     }
 
-    private static JsonElement? Json(byte[] bytes)
+    private static JsonElement? TryParseJson(byte[] bytes)
     {
         try
         {

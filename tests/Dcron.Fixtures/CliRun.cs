@@ -10,9 +10,9 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     public string[] ErrorLines => Error.Split('\n', StringSplitOptions.RemoveEmptyEntries);
 
     /// <param name="change">Customizes the terminal, for example to simulate an interactive user.</param>
-    public static async Task<CliRun> OfAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
+    public static async Task<CliRun> RunAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
     {
-        var (output, error) = (Writer(), Writer());
+        var (output, error) = (CreateWriter(), CreateWriter());
         using var terminal = new Terminal(
             () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
             output,
@@ -26,14 +26,14 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     }
 
     /// <summary>Ends lines with LF on Windows too, so that one expected text serves every platform.</summary>
-    public static StringWriter Writer() => new() { NewLine = "\n" };
+    public static StringWriter CreateWriter() => new() { NewLine = "\n" };
 
     /// <summary>Keeps the context file in that directory on every platform.</summary>
     public static Func<Terminal, Terminal> WithConfigIn(string folder, params (string Name, string Value)[] variables) =>
-        With([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
+        WithVariables([("XDG_CONFIG_HOME", folder), ("APPDATA", folder), .. variables]);
 
     /// <summary>Adds environment variables to the run.</summary>
-    public static Func<Terminal, Terminal> With(params (string Name, string Value)[] variables) => terminal => terminal with
+    public static Func<Terminal, Terminal> WithVariables(params (string Name, string Value)[] variables) => terminal => terminal with
     {
         Variable = name => variables.Where(v => v.Name == name).Select(v => v.Value).FirstOrDefault() ?? terminal.Variable(name),
     };

@@ -8,7 +8,7 @@ using Microsoft.AspNetCore.Server.Kestrel.Core;
 
 namespace Dcron.Fixtures;
 
-internal sealed record SeenSpan(string Node, string Name, string Trace, string Id, string Parent, bool Failed, Dictionary<string, string> Tags);
+internal sealed record ReceivedSpan(string Node, string Name, string Trace, string Id, string Parent, bool Failed, Dictionary<string, string> Tags);
 
 /// <summary>An OTLP collector on loopback, for HTTP and gRPC. Requests without <see cref="Header"/> or for other paths get 503.</summary>
 internal sealed class Collector : IAsyncDisposable
@@ -29,14 +29,14 @@ internal sealed class Collector : IAsyncDisposable
             kestrel.Listen(IPAddress.Loopback, 0, listen => listen.Protocols = HttpProtocols.Http2);
         });
         app = builder.Build();
-        app.Run(TakeAsync);
+        app.Run(HandleRequestAsync);
     }
 
     public string Http => app.Urls.First();
 
     public string Grpc => app.Urls.Last();
 
-    public ConcurrentQueue<SeenSpan> Spans { get; } = [];
+    public ConcurrentQueue<ReceivedSpan> Spans { get; } = [];
 
     public ConcurrentQueue<(string Node, string Name)> Metrics { get; } = [];
 
@@ -53,19 +53,19 @@ internal sealed class Collector : IAsyncDisposable
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
     private static Dictionary<string, string> TagsOf(IEnumerable<Proto> pairs) =>
-        pairs.ToDictionary(pair => pair.Text(1), pair => pair.One(2).Text(1) is not "" and var text ? text : $"{pair.One(2).Number(3)}");
+        pairs.ToDictionary(pair => pair.GetString(1), pair => pair.GetMessage(2).GetString(1) is not "" and var text ? text : $"{pair.GetMessage(2).GetNumber(3)}");
 
-    private async Task TakeAsync(HttpContext http)
+    private async Task HandleRequestAsync(HttpContext http)
     {
-        Action<string, Proto>? take = http.Request.Path.Value switch
+        Action<string, Proto>? record = http.Request.Path.Value switch
         {
             "/v1/traces" or "/opentelemetry.proto.collector.trace.v1.TraceService/Export" => (node, span) =>
-                Spans.Enqueue(new SeenSpan(node, span.Text(5), span.Hex(1), span.Hex(2), span.Hex(4), span.One(15).Number(3) == 2, TagsOf(span.All(9)))),
-            "/v1/metrics" or "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export" => (node, metric) => Metrics.Enqueue((node, metric.Text(1))),
-            "/v1/logs" or "/opentelemetry.proto.collector.logs.v1.LogsService/Export" => (node, log) => Logs.Enqueue((node, log.Text(3), log.One(5).Text(1))),
+                Spans.Enqueue(new ReceivedSpan(node, span.GetString(5), span.GetHex(1), span.GetHex(2), span.GetHex(4), span.GetMessage(15).GetNumber(3) == 2, TagsOf(span.GetMessages(9)))),
+            "/v1/metrics" or "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export" => (node, metric) => Metrics.Enqueue((node, metric.GetString(1))),
+            "/v1/logs" or "/opentelemetry.proto.collector.logs.v1.LogsService/Export" => (node, log) => Logs.Enqueue((node, log.GetString(3), log.GetMessage(5).GetString(1))),
             _ => null,
         };
-        if (take is null || $"x-key={http.Request.Headers["x-key"]}" != Header)
+        if (record is null || $"x-key={http.Request.Headers["x-key"]}" != Header)
         {
             http.Response.StatusCode = 503;
             return;
@@ -82,10 +82,10 @@ internal sealed class Collector : IAsyncDisposable
         Bodies.Enqueue(Encoding.UTF8.GetString(body.ToArray()));
         var isGrpc = http.Request.ContentType == "application/grpc";
         // Traces, metrics and logs share one structure: resources contain scopes, which contain items.
-        foreach (var resource in new Proto(body.ToArray()[(isGrpc ? GrpcPrefix : 0)..]).All(1))
+        foreach (var resource in new Proto(body.ToArray()[(isGrpc ? GrpcPrefix : 0)..]).GetMessages(1))
         {
-            var node = TagsOf(resource.One(1).All(1))["service.instance.id"];
-            foreach (var item in resource.All(2).SelectMany(scope => scope.All(2))) take(node, item);
+            var node = TagsOf(resource.GetMessage(1).GetMessages(1))["service.instance.id"];
+            foreach (var item in resource.GetMessages(2).SelectMany(scope => scope.GetMessages(2))) record(node, item);
         }
 
         http.Response.ContentType = http.Request.ContentType;

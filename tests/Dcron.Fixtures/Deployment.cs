@@ -16,7 +16,7 @@ internal sealed record Container(string[] Args, Dictionary<string, string> Varia
     public async Task<NodeConfig> LoadAsync(params string[] settings)
     {
         var call = await NodeCommandLine.RunAsync(Args, Variables, new(), TimeProvider.System);
-        Assert.Null(call.Ended);
+        Assert.Null(call.ExitCode);
         return NodeConfig.Load(call.Files, [.. call.Settings, .. settings], Variables);
     }
 }
@@ -26,7 +26,7 @@ internal sealed class Deployment : IDisposable
 {
     private static readonly Lazy<List<object>> Manifests = new(ReadManifests);
 
-    public Deployment(string kind) => File.WriteAllText(PathOf("cluster.conf"), Page.Of($"packaging/{kind}/cluster.conf").Text);
+    public Deployment(string kind) => File.WriteAllText(PathOf("cluster.conf"), Page.Load($"packaging/{kind}/cluster.conf").Text);
 
     public static YamlNode Kustomization { get; } = Read("kubernetes/kustomization.yaml");
 
@@ -39,36 +39,36 @@ internal sealed class Deployment : IDisposable
     public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-containers-").FullName;
 
     /// <summary>The connection string that users put in the secret dcron-store.</summary>
-    public string Store { get; set; } = "Host=127.0.0.1;Database=dcron";
+    public string StoreConnectionString { get; set; } = "Host=127.0.0.1;Database=dcron";
 
     public static IEnumerable<T> All<T>() => Manifests.Value.OfType<T>();
 
     public static IEnumerable<YamlNode> Items(YamlNode list) => (YamlSequenceNode)list;
 
-    public static async Task<(NodeExitCode? Code, string Out, string Error)> DcrondAsync(string[] args, IDictionary? variables = null)
+    public static async Task<(NodeExitCode? Code, string Out, string Error)> RunDcrondAsync(string[] args, IDictionary? variables = null)
     {
-        var console = new InvocationConfiguration { Output = CliRun.Writer(), Error = CliRun.Writer(), ProcessTerminationTimeout = null };
+        var console = new InvocationConfiguration { Output = CliRun.CreateWriter(), Error = CliRun.CreateWriter(), ProcessTerminationTimeout = null };
         var call = await NodeCommandLine.RunAsync(args, variables ?? new Hashtable(), console, TimeProvider.System);
-        return (call.Ended, $"{console.Output}", $"{console.Error}");
+        return (call.ExitCode, $"{console.Output}", $"{console.Error}");
     }
 
     public string PathOf(string file) => Path.Combine(Folder, file);
 
     public async Task CertifyAsync(params IEnumerable<string> hosts)
     {
-        var error = (await DcrondAsync(["certify", PathOf("certificates"), .. hosts])).Error;
+        var error = (await RunDcrondAsync(["certify", PathOf("certificates"), .. hosts])).Error;
         Assert.True(error.Length == 0, error);
     }
 
-    public async Task CertifyAsTheManualSaysAsync()
+    public async Task RunDocumentedCertifyCommandsAsync()
     {
         const string command = "dcrond certify certificates ";
-        var lines = Page.Of("docs/operate/containers.md").Text.Replace("\\\n", "").Split('\n');
+        var lines = Page.Load("docs/operate/containers.md").Text.Replace("\\\n", "").Split('\n');
         foreach (var line in lines.Where(l => l.StartsWith(command, StringComparison.Ordinal)))
             await CertifyAsync(line[command.Length..].Split([' ', '\''], StringSplitOptions.RemoveEmptyEntries));
     }
 
-    public Container Pod(V1PodTemplateSpec template, string name)
+    public Container CreatePodContainer(V1PodTemplateSpec template, string name)
     {
         var container = Assert.Single(template.Spec.Containers);
         Dictionary<string, string> variables = [];
@@ -77,12 +77,12 @@ internal sealed class Deployment : IDisposable
             variables[variable.Name] = variable.ValueFrom switch
             {
                 { FieldRef.FieldPath: "metadata.name" } => name,
-                { SecretKeyRef: { Name: "dcron-store", Key: "connection-string" } } => Store,
+                { SecretKeyRef: { Name: "dcron-store", Key: "connection-string" } } => StoreConnectionString,
                 _ => variables.Aggregate(variable.Value, (text, earlier) => text.Replace($"$({earlier.Key})", earlier.Value)),
             };
         }
 
-        return Place(name, container.Args, variables,
+        return CreateContainer(name, container.Args, variables,
             from mount in container.VolumeMounts
             join volume in template.Spec.Volumes on mount.Name equals volume.Name
             from generator in Items(Kustomization[volume.Secret is null ? "configMapGenerator" : "secretGenerator"])
@@ -91,12 +91,12 @@ internal sealed class Deployment : IDisposable
             select ($"{file}", $"{mount.MountPath}/{Path.GetFileName($"{file}")}"));
     }
 
-    public Container Service(string name)
+    public Container CreateComposeContainer(string name)
     {
         var service = Compose["services"][name];
         var variables = ((YamlMappingNode)service["environment"]).ToDictionary(
             variable => $"{variable.Key}", variable => Regex.Replace($"{variable.Value}", @"\$\{[^}]*\}", "given", RegexOptions.None, TimeSpan.FromMinutes(1)));
-        return Place(name, Items(service["command"]).Select(word => $"{word}"), variables, [.. Mounted("configs", ""), .. Mounted("secrets", "/run/secrets/")]);
+        return CreateContainer(name, Items(service["command"]).Select(word => $"{word}"), variables, [.. Mounted("configs", ""), .. Mounted("secrets", "/run/secrets/")]);
 
         IEnumerable<(string, string)> Mounted(string kind, string folder) =>
             from item in Items(service[kind])
@@ -106,12 +106,12 @@ internal sealed class Deployment : IDisposable
     public void Dispose() => Directory.Delete(Folder, recursive: true);
 
     private static List<object> ReadManifests() =>
-        [.. Items(Kustomization["resources"]).SelectMany(file => KubernetesYaml.LoadAllFromString(Page.Of($"packaging/kubernetes/{file}").Text, strict: true))];
+        [.. Items(Kustomization["resources"]).SelectMany(file => KubernetesYaml.LoadAllFromString(Page.Load($"packaging/kubernetes/{file}").Text, strict: true))];
 
     private static YamlNode Read(string file)
     {
         var stream = new YamlStream();
-        stream.Load(new StringReader(Page.Of($"packaging/{file}").Text));
+        stream.Load(new StringReader(Page.Load($"packaging/{file}").Text));
         // Resolve merge keys in file order, so that a merged mapping is already resolved itself.
         foreach (var map in stream.Documents[0].AllNodes.OfType<YamlMappingNode>().ToList())
         {
@@ -122,7 +122,7 @@ internal sealed class Deployment : IDisposable
         return stream.Documents[0].RootNode;
     }
 
-    private Container Place(string name, IEnumerable<string> args, Dictionary<string, string> variables, IEnumerable<(string From, string To)> mounts)
+    private Container CreateContainer(string name, IEnumerable<string> args, Dictionary<string, string> variables, IEnumerable<(string From, string To)> mounts)
     {
         var root = PathOf(name).Replace('\\', '/');
         foreach (var (from, to) in mounts)

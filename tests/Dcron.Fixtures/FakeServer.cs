@@ -15,7 +15,7 @@ internal sealed class FakeServer : IAsyncDisposable
     private readonly WebApplication app;
 
     // Arguments of the current CLI call that have not yet been looked up as job names.
-    private HashSet<string> names = [];
+    private HashSet<string> pendingLookups = [];
 
     private FakeServer(WebApplication app) => this.app = app;
 
@@ -27,7 +27,7 @@ internal sealed class FakeServer : IAsyncDisposable
     public IReadOnlyDictionary<string, string> Headers { get; private set; } = new Dictionary<string, string>();
 
     /// <summary>The <c>ETag</c> header of every response.</summary>
-    public string? Tag { get; set; }
+    public string? ETag { get; set; }
 
     /// <summary>The <c>X-Dcron-Note</c> headers of every response.</summary>
     public string[] Notes { get; set; } = [];
@@ -52,7 +52,7 @@ internal sealed class FakeServer : IAsyncDisposable
             server.Headers = http.Request.Headers.ToDictionary(header => header.Key, header => header.Value.ToString());
             var (status, body) = answer(request);
             http.Response.StatusCode = status;
-            if (server.Tag is { } tag) http.Response.Headers.ETag = tag;
+            if (server.ETag is { } tag) http.Response.Headers.ETag = tag;
             if (server.Notes.Length > 0) http.Response.Headers["X-Dcron-Note"] = server.Notes;
             http.Response.ContentType = status >= 400 ? "application/problem+json" : "application/json";
             await http.Response.WriteAsync(body);
@@ -65,12 +65,12 @@ internal sealed class FakeServer : IAsyncDisposable
 
     public Task<CliRun> RunAsync(string input, string[] args, Func<Terminal, Terminal>? change = null)
     {
-        names = args is ["job", "create", ..] ? [] : [.. args];
-        return CliRun.OfAsync(args, input, Url, change);
+        pendingLookups = args is ["job", "create", ..] ? [] : [.. args];
+        return CliRun.RunAsync(args, input, Url, change);
     }
 
     public ValueTask DisposeAsync() => this.app.DisposeAsync();
 
     // A command first checks that a job with the exact name exists. That lookup always succeeds here and is not recorded.
-    private bool IsNameLookup(string request) => request.Split('/') is ["GET ", .., "api", "jobs", var name] && names.Remove(name);
+    private bool IsNameLookup(string request) => request.Split('/') is ["GET ", .., "api", "jobs", var name] && pendingLookups.Remove(name);
 }

@@ -19,34 +19,34 @@ namespace Dcron.Fixtures;
 internal sealed class InProcessNode : INodeRun
 {
     // This node cannot be killed, so a test would otherwise wait for its commands at shutdown.
-    private const string DrainsBriefly = "dcron.node.drain-timeout=100ms";
+    private const string ShortDrainTimeout = "dcron.node.drain-timeout=100ms";
 
     private readonly CancellationTokenSource stop = new();
     private readonly ConcurrentQueue<string> lines = [];
-    private readonly Task<NodeExitCode> ended;
+    private readonly Task<NodeExitCode> runTask;
     private NodeLifecycle? lifecycle;
     private Reloader? reloader;
 
     /// <param name="load">Reloads the configuration. Null if it never changes.</param>
-    public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) => ended = Task.Run(() => RunAsync(config, load ?? (() => config)));
+    public InProcessNode(NodeConfig config, Func<NodeConfig>? load = null) => runTask = Task.Run(() => RunAsync(config, load ?? (() => config)));
 
-    public bool HasEnded => ended.IsCompleted;
+    public bool HasEnded => runTask.IsCompleted;
 
-    public int ExitCode => (int)ended.GetAwaiter().GetResult();
+    public int ExitCode => (int)runTask.GetAwaiter().GetResult();
 
-    public string Said => string.Concat(lines);
+    public string CombinedOutput => string.Concat(lines);
 
-    public IServiceProvider Services => lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{Said}");
+    public IServiceProvider Services => lifecycle?.Services ?? throw new InvalidOperationException($"The node has no host yet:\n{CombinedOutput}");
 
     /// <summary>Starts a node from the command line that <see cref="TestNode"/> builds.</summary>
-    public static INodeRun Of(Command command)
+    public static INodeRun FromCommand(Command command)
     {
         var options = command.Arguments.SkipWhile(word => word != TestNode.Program).Skip(1).Chunk(2).ToLookup(option => option[0], option => option[1]);
-        return new InProcessNode(NodeConfig.Load([.. options["--config"]], [DrainsBriefly, .. options["--set"]], new Hashtable()));
+        return new InProcessNode(NodeConfig.Load([.. options["--config"]], [ShortDrainTimeout, .. options["--set"]], new Hashtable()));
     }
 
     /// <summary>Stops the scheduler actor. Its successor recovers from the journal in a new term.</summary>
-    public static void StrikeScheduler(TestNode node) =>
+    public static void KillScheduler(TestNode node) =>
         ((InProcessNode)node.Run).Services.GetRequiredService<ActorSystem>().ActorSelection("/user/scheduler/*/actor").Tell(PoisonPill.Instance);
 
     /// <summary>Reloads the configuration, as SIGHUP does.</summary>
@@ -54,20 +54,20 @@ internal sealed class InProcessNode : INodeRun
 
     public async Task UntilReadyAsync()
     {
-        await TrueAsync("the node is ready", () => HasEnded || IsReady(), () => Said);
-        if (!IsReady()) throw new InvalidOperationException($"The node ended with {ExitCode}:\n{Said}");
+        await TrueAsync("the node is ready", () => HasEnded || IsReady(), () => CombinedOutput);
+        if (!IsReady()) throw new InvalidOperationException($"The node ended with {ExitCode}:\n{CombinedOutput}");
 
         bool IsReady() => lines.Any(line => line.Contains("dcron is ready", StringComparison.Ordinal));
     }
 
-    public async Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null)
+    public async Task<ProcessResult> StopAsync(string signal = "TERM", TimeSpan? within = null)
     {
         Assert.Equal("TERM", signal);
         await stop.CancelAsync();
-        return await EndAsync(within);
+        return await WaitForExitAsync(within);
     }
 
-    public async Task<Ended> EndAsync(TimeSpan? within = null) => new((int)await ended.WaitAsync(within ?? Patience, TimeProvider.System), Said, "");
+    public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null) => new((int)await runTask.WaitAsync(within ?? Patience, TimeProvider.System), CombinedOutput, "");
 
     public async ValueTask DisposeAsync()
     {
@@ -78,7 +78,7 @@ internal sealed class InProcessNode : INodeRun
     private async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load)
     {
         var (ring, levels) = (new LogRing(), new LogLevels(config));
-        await using var log = NodeLog.WithoutOutput(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        await using var log = NodeLog.CreateBaseConfiguration(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
         reloader = new Reloader(config, load, levels, log);
         lifecycle = new NodeLifecycle(reloader, log, ring, isRestart: () => false, started: null, stop.Token);
         return await lifecycle.RunAsync(config);
@@ -86,7 +86,7 @@ internal sealed class InProcessNode : INodeRun
 
     private sealed class Sink(ConcurrentQueue<string> lines) : ILogEventSink
     {
-        private static readonly MessageTemplateTextFormatter Format = new(NodeLog.Line);
+        private static readonly MessageTemplateTextFormatter Format = new(NodeLog.TextTemplate);
 
         public void Emit(LogEvent logEvent)
         {

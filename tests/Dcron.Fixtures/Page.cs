@@ -8,7 +8,7 @@ namespace Dcron.Fixtures;
 internal sealed partial record Page(string Path, string Text)
 {
     public static readonly ImmutableArray<Page> All =
-        [Of("README.md"), .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Of)];
+        [Load("README.md"), .. ((string[])["docs", "src", "tests"]).SelectMany(folder => Files(folder, "*.md")).Select(Load)];
 
     /// <summary>The fenced code blocks and their languages.</summary>
     public IEnumerable<(string Language, string Text)> Blocks =>
@@ -18,7 +18,7 @@ internal sealed partial record Page(string Path, string Text)
     public string Prose => Fenced().Replace(Text, "");
 
     /// <summary>The inline code spans in the prose.</summary>
-    public IEnumerable<string> Codes => Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
+    public IEnumerable<string> CodeSpans => Code().Matches(Prose).Select(code => code.Groups["text"].Value.Replace("\\|", "|", StringComparison.Ordinal));
 
     /// <summary>The heading anchors, as GitHub generates them.</summary>
     public IEnumerable<string> Anchors
@@ -37,9 +37,9 @@ internal sealed partial record Page(string Path, string Text)
     }
 
     /// <summary>The targets of links and images outside code.</summary>
-    public IEnumerable<string> Targets => Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
+    public IEnumerable<string> LinkTargets => Link().Matches(Code().Replace(Prose, "")).Select(link => link.Groups["target"].Value);
 
-    public static Page Of(string path) => new(path, File.ReadAllText(System.IO.Path.Combine(Repository.Root, path)));
+    public static Page Load(string path) => new(path, File.ReadAllText(System.IO.Path.Combine(Repository.Root, path)));
 
     /// <summary>Repository-relative paths of the matching files under a directory, excluding build output.</summary>
     public static IEnumerable<string> Files(string folder, string pattern) =>
@@ -49,9 +49,9 @@ internal sealed partial record Page(string Path, string Text)
         select path;
 
     /// <summary>Fails with a list of the problems, if there are any.</summary>
-    public static void AssertNone(IEnumerable<string> wrong)
+    public static void AssertNone(IEnumerable<string> problems)
     {
-        var found = string.Join("\n", wrong);
+        var found = string.Join("\n", problems);
         Assert.True(found.Length == 0, found);
     }
 

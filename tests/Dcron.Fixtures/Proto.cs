@@ -5,15 +5,15 @@ namespace Dcron.Fixtures;
 /// <summary>Reads a Protocol Buffers message by field number, without a schema.</summary>
 internal sealed class Proto(byte[] bytes)
 {
-    public IEnumerable<Proto> All(int field) => Values(field).Cast<ByteString>().Select(value => new Proto(value.ToByteArray()));
+    public IEnumerable<Proto> GetMessages(int field) => Values(field).Cast<ByteString>().Select(value => new Proto(value.ToByteArray()));
 
-    public Proto One(int field) => All(field).SingleOrDefault() ?? new Proto([]);
+    public Proto GetMessage(int field) => GetMessages(field).SingleOrDefault() ?? new Proto([]);
 
-    public string Text(int field) => Values(field).Cast<ByteString>().SingleOrDefault()?.ToStringUtf8() ?? "";
+    public string GetString(int field) => Values(field).Cast<ByteString>().SingleOrDefault()?.ToStringUtf8() ?? "";
 
-    public string Hex(int field) => Convert.ToHexStringLower((Values(field).Cast<ByteString>().SingleOrDefault() ?? ByteString.Empty).Span);
+    public string GetHex(int field) => Convert.ToHexStringLower((Values(field).Cast<ByteString>().SingleOrDefault() ?? ByteString.Empty).Span);
 
-    public ulong Number(int field) => Values(field).Cast<ulong>().SingleOrDefault();
+    public ulong GetNumber(int field) => Values(field).Cast<ulong>().SingleOrDefault();
 
     private IEnumerable<object> Values(int field)
     {

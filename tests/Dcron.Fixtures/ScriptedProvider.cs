@@ -22,7 +22,7 @@ internal sealed class ScriptedProvider : IAsyncDisposable
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0));
         app = builder.Build();
-        app.Run(AnswerAsync);
+        app.Run(HandleRequestAsync);
     }
 
     public string Issuer => app.Urls.First();
@@ -69,7 +69,7 @@ internal sealed class ScriptedProvider : IAsyncDisposable
         key.Dispose();
     }
 
-    private async Task AnswerAsync(HttpContext http)
+    private async Task HandleRequestAsync(HttpContext http)
     {
         var answer = http.Request.Path.Value switch
         {

@@ -7,12 +7,12 @@ namespace Dcron.Fixtures;
 /// <summary>The PromQL queries of the dashboard and the alert rules, each with the template text that references its labels.</summary>
 internal static class ShippedQueries
 {
-    private static readonly string[] OfPrometheus = ["job", "instance"];
+    private static readonly string[] PrometheusTargetLabels = ["job", "instance"];
 
     public static List<(string Query, string Texts)> All()
     {
-        var (board, rules) = (JsonElement.Parse(Page.Of("packaging/grafana/dcron.json").Text), new YamlStream());
-        rules.Load(new StringReader(Page.Of("packaging/prometheus/dcron.rules.yml").Text));
+        var (board, rules) = (JsonElement.Parse(Page.Load("packaging/grafana/dcron.json").Text), new YamlStream());
+        rules.Load(new StringReader(Page.Load("packaging/prometheus/dcron.rules.yml").Text));
         return
         [
             .. from panel in board.GetProperty("panels").EnumerateArray()
@@ -28,7 +28,7 @@ internal static class ShippedQueries
     }
 
     /// <summary>Returns the metrics, labels and label values that a query uses but the <c>/metrics</c> response lacks.</summary>
-    public static IEnumerable<string> Lacking(string scraped, string query, string texts)
+    public static IEnumerable<string> FindMissingSeries(string scraped, string query, string texts)
     {
         const string grouping = @"\b(?:by|on) \(([^)]*)\)";
         var groupingLabels = Find(query, grouping).SelectMany(m => m[1].Split(", "));
@@ -41,10 +41,10 @@ internal static class ShippedQueries
             from metric in Find(selectors, @"([a-z]\w*)(\{[^}]*\})?")
             let series = scraped.Split('\n').Where(line => line.StartsWith(metric[1] + "{", StringComparison.Ordinal)).ToList()
             let values = from matcher in Find(metric[2], @"(\w+)[=!~]+""([^""]*)""")
-                         where !OfPrometheus.Contains(matcher[1])
+                         where !PrometheusTargetLabels.Contains(matcher[1])
                          from value in matcher[2].Split('|')
                          select $",{matcher[1]}=\"{value}\""
-            from wanted in labels.Except(OfPrometheus).Select(label => $",{label}=").Concat(values).Prepend("")
+            from wanted in labels.Except(PrometheusTargetLabels).Select(label => $",{label}=").Concat(values).Prepend("")
             where !series.Exists(line => line.Replace('{', ',').Contains(wanted, StringComparison.Ordinal))
             select metric[1] + wanted;
     }

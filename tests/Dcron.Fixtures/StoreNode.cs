@@ -52,9 +52,9 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     public string Log => string.Join('\n', log);
 
     /// <summary>Offset of this node's clock. etcd still uses the machine's clock.</summary>
-    public TimeSpan Ahead { get; set; }
+    public TimeSpan ClockOffset { get; set; }
 
-    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + Ahead;
+    public override DateTimeOffset GetUtcNow() => System.GetUtcNow() + ClockOffset;
 
     public void Emit(LogEvent logEvent) => log.Enqueue($"{logEvent.Timestamp:mm:ss} {logEvent.RenderMessage()}");
 
@@ -63,7 +63,7 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     public void MoveToOtherPorts() => Options = [.. Options, .. NewPorts()];
 
     /// <summary>Makes etcd take a snapshot after a few writes instead of ten thousand, so that its membership comes from a snapshot.</summary>
-    public void AgeFast()
+    public void SnapshotFrequently()
     {
         var program = Path.Combine(DataDir, "etcd");
         File.WriteAllText(program, "#!/bin/sh\nexec etcd \"$@\" --snapshot-count=2\n");
@@ -74,11 +74,11 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     /// <param name="other">An existing member, or null to create a new store.</param>
     public async Task<string> JoinAsync(StoreNode? other)
     {
-        var grant = other is null ? StoreSetup.Found() : StoreSetup.GrantOf(other.Config.Storage)!;
+        var grant = other is null ? StoreSetup.CreateInitialGrant() : StoreSetup.CreateJoinGrant(other.Config.Storage)!;
         await StoreSetup.CheckAsync(Config.Storage, grant);
-        var said = StoreSetup.Write(Config.Storage, grant);
+        var output = StoreSetup.Write(Config.Storage, grant);
         await StartAsync();
-        return said;
+        return output;
     }
 
     public async Task StartAsync()
@@ -103,19 +103,19 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public Task UntilAsync(string what, Func<bool> condition) => Until.TrueAsync($"{Config.Name}: {what}", condition, () => Log);
 
-    public Task SaysAsync(string words) => UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
+    public Task UntilReportContainsAsync(string words) => UntilAsync(words, () => Settings.Known.Report?.Text.Contains(words, StringComparison.Ordinal) == true);
 
     /// <summary>Waits until every member responds and has registered its node's key, which revocation requires.</summary>
-    public async Task UntilAllAreNotedAsync()
+    public async Task UntilAllKeysRegisteredAsync()
     {
         using var admin = new EtcdAdmin(Settings);
-        await Until.TrueAsync("all are noted", async () => (await admin.LookAsync(default))?.All(m => m is { Key: not "", Answers: true }) == true);
+        await Until.TrueAsync("all are noted", async () => (await admin.ListMembersAsync(default))?.All(m => m is { Key: not "", IsHealthy: true }) == true);
     }
 
-    public Task<PutResponse> PutAsync(string value) => WhenItServesAsync(() =>
+    public Task<PutResponse> PutAsync(string value) => WhenAvailableAsync(() =>
         Client.CallAsync("Put", (e, o) => e.Kv.PutAsync(new PutRequest { Key = ByteString.CopyFromUtf8("k"), Value = ByteString.CopyFromUtf8(value) }, o)));
 
-    public Task<string> GetAsync() => WhenItServesAsync(async () =>
+    public Task<string> GetAsync() => WhenAvailableAsync(async () =>
         (await Client.RangeAsync("Get", new RangeRequest { Key = ByteString.CopyFromUtf8("k") })).Kvs.Single().Value.ToStringUtf8());
 
     public Task RecoverAsync(string? snapshot = null, bool agrees = true) =>
@@ -124,25 +124,25 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     /// <summary>Runs <c>dcrond store ...</c>.</summary>
     public async Task<(NodeExitCode? Code, string Said)> RunAsync(params string[] words)
     {
-        await using var said = new StringWriter();
+        await using var output = new StringWriter();
         string[] call = ["store", .. words, .. Options.Select(o => $"--set={o}")];
-        var console = new InvocationConfiguration { Output = said, Error = said, ProcessTerminationTimeout = null };
-        return ((await NodeCommandLine.RunAsync(call, new Hashtable(), console, this)).Ended, said.ToString());
+        var console = new InvocationConfiguration { Output = output, Error = output, ProcessTerminationTimeout = null };
+        return ((await NodeCommandLine.RunAsync(call, new Hashtable(), console, this)).ExitCode, output.ToString());
     }
 
     public async ValueTask DisposeAsync()
     {
         await StopAsync();
-        await EtcdProcess.StopLeftAsync(Folder);
+        await EtcdProcess.StopOrphanAsync(Folder);
         TestContext.Current.TestOutputHelper?.WriteLine($"{Config.Name}:\n{Log}");
         await Folders.DeleteAsync(DataDir);
     }
 
     private static string[] NewPorts() => [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
 
-    private async Task<T> WhenItServesAsync<T>(Func<Task<T>> work)
+    private async Task<T> WhenAvailableAsync<T>(Func<Task<T>> work)
     {
-        using var patience = new CancellationTokenSource(Patience, System);
-        return await etcd!.WhenItServesAsync(work, patience.Token);
+        using var timeout = new CancellationTokenSource(Patience, System);
+        return await etcd!.RunWhenAvailableAsync(work, timeout.Token);
     }
 }

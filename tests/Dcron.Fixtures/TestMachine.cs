@@ -27,17 +27,17 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public NodeConfig Config { get; private set; } = null!;
 
-    public string Log => node?.Said ?? "";
+    public string Log => node?.CombinedOutput ?? "";
 
     /// <summary>Options that isolate this machine's data directory and ports from other machines.</summary>
-    public string[] Own => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
+    public string[] IsolationOptions => ["--data-dir", Data, "--set", $"dcron.http.port={HttpPort}", "--set", $"akka.remote.dot-netty.tcp.port={RemotingPort}"];
 
     // The context file then has the same path on Windows as elsewhere.
     private string AppData => Path.Combine(Home, ".config");
 
-    public static string TokenIn(CliRun run) => Done(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
+    public static string ExtractToken(CliRun run) => AssertSucceeded(run).Split().Single(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
 
-    public static string Done(CliRun run)
+    public static string AssertSucceeded(CliRun run)
     {
         Assert.True(run.ExitCode == 0, run.Error);
         return run.Out;
@@ -47,24 +47,24 @@ internal sealed class TestMachine(string name) : IAsyncDisposable
 
     public async Task<CliRun> DcrondAsync(params string[] args)
     {
-        var console = new InvocationConfiguration { Output = CliRun.Writer(), Error = CliRun.Writer(), ProcessTerminationTimeout = null };
+        var console = new InvocationConfiguration { Output = CliRun.CreateWriter(), Error = CliRun.CreateWriter(), ProcessTerminationTimeout = null };
         var call = await NodeCommandLine.RunAsync(args, new Hashtable { ["HOME"] = Home, ["APPDATA"] = AppData }, console, Clock);
-        return new CliRun((int)call.Ended!, console.Output.ToString()!, console.Error.ToString()!);
+        return new CliRun((int)call.ExitCode!, console.Output.ToString()!, console.Error.ToString()!);
     }
 
-    public Task<CliRun> InitAsync(params string[] more) => DcrondAsync(["init", "--address", "127.0.0.1", "--name", name, .. Own, .. more]);
+    public Task<CliRun> InitAsync(params string[] more) => DcrondAsync(["init", "--address", "127.0.0.1", "--name", name, .. IsolationOptions, .. more]);
 
-    public Task<CliRun> JoinAsync(string address, string token, params string[] more) => DcrondAsync(["join", address, token, "--name", name, .. Own, .. more]);
+    public Task<CliRun> JoinAsync(string address, string token, params string[] more) => DcrondAsync(["join", address, token, "--name", name, .. IsolationOptions, .. more]);
 
     public Task<CliRun> DcronAsync(string line, string input = "", params (string, string)[] variables) =>
-        CliRun.OfAsync(
+        CliRun.RunAsync(
             line.Split(' '),
             input,
-            change: terminal => CliRun.With([("HOME", Home), ("APPDATA", AppData), .. variables])(terminal) with { Clock = Clock });
+            change: terminal => CliRun.WithVariables([("HOME", Home), ("APPDATA", AppData), .. variables])(terminal) with { Clock = Clock });
 
-    public async Task<JsonElement> JsonAsync(string line) => JsonElement.Parse(Done(await DcronAsync($"{line} -o json")));
+    public async Task<JsonElement> JsonAsync(string line) => JsonElement.Parse(AssertSucceeded(await DcronAsync($"{line} -o json")));
 
-    public async Task<string> InviteAsync(string more = "") => TokenIn(await DcronAsync($"node invite {more}".TrimEnd()));
+    public async Task<string> InviteAsync(string more = "") => ExtractToken(await DcronAsync($"node invite {more}".TrimEnd()));
 
     /// <param name="args">The dcrond arguments. If empty, the machine's node.conf is loaded.</param>
     public async Task<NodeConfig> LoadAsync(params string[] args)

@@ -23,7 +23,7 @@ public sealed class BlockedSetUpSpec : IDisposable
     public BlockedSetUpSpec()
     {
         var config = ConfigurationFactory.ParseString("dcron.executor.limits.cgroup = off").WithFallback(DcronSettings.Reference);
-        runners = RunnerSet.All(NodeRules.Of(RunnerSettings.Read(config), Lookup, Assert.Fail), new DeafConnector(released.Task));
+        runners = RunnerSet.All(NodeRules.Create(RunnerSettings.Read(config), Lookup, Assert.Fail), new UncancellableConnector(released.Task));
     }
 
     public void Dispose() => released.TrySetResult();
@@ -34,39 +34,39 @@ public sealed class BlockedSetUpSpec : IDisposable
     [InlineData("nats")]
     public async Task A_stopped_attempt_ends_although_its_set_up_is_blocked(string kind)
     {
-        var run = RunOf(Blocked(kind));
+        var run = CreateRun(CreateBlockingWork(kind));
 
-        Assert.Equal(RunEnd.Failed("not started: a file system or the account database did not respond"), await StopAsync(run));
+        Assert.Equal(RunEnd.Failed("not started: a file system or the account database did not respond"), await RunAndStopAsync(run));
         Assert.Contains("did not respond", run.Output.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task A_stopped_attempt_ends_although_its_connector_ignores_cancellation() =>
-        Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await StopAsync(RunOf(Nats)));
+        Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await RunAndStopAsync(CreateRun(Nats)));
 
     [Fact]
     public async Task A_job_leaves_a_bounded_number_of_threads_blocked_and_delays_no_other_job()
     {
-        for (var i = 0; i < BlockingCalls.MaxAbandoned; i++) await StopAsync(RunOf(Blocked("http")));
+        for (var i = 0; i < BlockingCalls.MaxAbandoned; i++) await RunAndStopAsync(CreateRun(CreateBlockingWork("http")));
         var foreign = new ForeignWork { Executor = "x", Reason = "reached its runner" };
 
-        Assert.Contains("earlier attempts of this job are still blocked", (await EndAsync(RunOf(foreign))).Reason, StringComparison.Ordinal);
-        Assert.Equal(foreign.Reason, (await EndAsync(Runs.Of(foreign))).Reason);
+        Assert.Contains("earlier attempts of this job are still blocked", (await RunToEndAsync(CreateRun(foreign))).Reason, StringComparison.Ordinal);
+        Assert.Equal(foreign.Reason, (await RunToEndAsync(Runs.Create(foreign))).Reason);
 
         released.SetResult();
-        var ending = EndAsync(RunOf(foreign));
+        var ending = RunToEndAsync(CreateRun(foreign));
         await Runs.Until(Recovered, "the job runs again");
 
         bool Recovered()
         {
             if (!ending.IsCompletedSuccessfully) return false;
             if (ending.Result.Reason == foreign.Reason) return true;
-            ending = EndAsync(RunOf(foreign));
+            ending = RunToEndAsync(CreateRun(foreign));
             return false;
         }
     }
 
-    private static WorkSpec Blocked(string kind) => kind switch
+    private static WorkSpec CreateBlockingWork(string kind) => kind switch
     {
         "shell" => new ShellWork { Command = "exit 0", Stdin = "${secret:slow}" },
         "http" => new HttpWork { Url = "http://localhost:1/", Body = "${secret:slow}" },
@@ -79,16 +79,16 @@ public sealed class BlockedSetUpSpec : IDisposable
         return null;
     }
 
-    private Run RunOf(WorkSpec work)
+    private Run CreateRun(WorkSpec work)
     {
-        var run = Runs.Of(work);
+        var run = Runs.Create(work);
         var id = new AttemptId(ExecutionId.Scheduled(job, run.Attempt.Id.Execution.Due), Runs.Node, 1);
         return run with { Attempt = run.Attempt with { Id = id }, Clock = clock };
     }
 
-    private Task<RunEnd> EndAsync(Run run) => runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+    private Task<RunEnd> RunToEndAsync(Run run) => runners.RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
 
-    private async Task<RunEnd> StopAsync(Run run)
+    private async Task<RunEnd> RunAndStopAsync(Run run)
     {
         using var stop = new CancellationTokenSource();
         var ending = runners.RunAsync(run, stop.Token).AsTask();
@@ -105,7 +105,7 @@ public sealed class BlockedSetUpSpec : IDisposable
         }
     }
 
-    private sealed class DeafConnector(Task released) : IConnector
+    private sealed class UncancellableConnector(Task released) : IConnector
     {
         public string Kind => ConnectorKind.Nats;
 

@@ -11,13 +11,13 @@ public sealed class RunnerSetSpec
     {
         var runners = RunnerSet.All();
         Assert.Equal(["foreign", "http", "noop", "shell"], runners.Kinds);
-        Assert.Equal(RunEnd.Succeeded(), await runners.RunAsync(Runs.Of(new NoopWork()), default));
+        Assert.Equal(RunEnd.Succeeded(), await runners.RunAsync(Runs.Create(new NoopWork()), default));
     }
 
     [Fact]
     public async Task Fails_an_unknown_work_kind_and_lists_the_supported_kinds()
     {
-        var end = await new RunnerSet(new NoopRunner()).RunAsync(Runs.Of(new HttpWork { Url = "http://localhost" }), default);
+        var end = await new RunnerSet(new NoopRunner()).RunAsync(Runs.Create(new HttpWork { Url = "http://localhost" }), default);
         Assert.Equal(Outcome.Failed, end.Outcome);
         Assert.Contains("'http'", end.Reason, StringComparison.Ordinal);
         Assert.Contains("it can run: noop", end.Reason, StringComparison.Ordinal);
@@ -26,18 +26,18 @@ public sealed class RunnerSetSpec
     [Theory]
     [InlineData("", "executor 'kafka' is not present: Dcron runs shell and http")]
     [InlineData("the command has an open quote", "the command has an open quote")]
-    public async Task Fails_foreign_work_with_a_reason(string reason, string said)
+    public async Task Fails_foreign_work_with_a_reason(string reason, string expectedReason)
     {
-        var end = await RunnerSet.All().RunAsync(Runs.Of(new ForeignWork { Executor = "kafka", Reason = reason }), default);
-        Assert.Equal(RunEnd.Failed(said), end);
+        var end = await RunnerSet.All().RunAsync(Runs.Create(new ForeignWork { Executor = "kafka", Reason = reason }), default);
+        Assert.Equal(RunEnd.Failed(expectedReason), end);
     }
 
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task Turns_a_runner_exception_into_a_failed_result(bool late)
+    public async Task Turns_a_runner_exception_into_a_failed_result(bool throwsAsynchronously)
     {
-        var end = await new RunnerSet(new Faulty(late)).RunAsync(Runs.Of(new NoopWork()), default);
+        var end = await new RunnerSet(new ThrowingRunner(throwsAsynchronously)).RunAsync(Runs.Create(new NoopWork()), default);
         Assert.Equal(RunEnd.Failed("The runner of 'noop' failed with InvalidTimeZoneException: oh"), end);
     }
 
@@ -45,7 +45,7 @@ public sealed class RunnerSetSpec
     public void Runs_no_op_work_synchronously_without_allocating()
     {
         var runners = RunnerSet.All();
-        var run = Runs.Of(new NoopWork());
+        var run = Runs.Create(new NoopWork());
         Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
         var before = GC.GetAllocatedBytesForCurrentThread();
         for (var i = 0; i < 1000; i++) Assert.True(runners.RunAsync(run, default).IsCompletedSuccessfully);
@@ -56,13 +56,13 @@ public sealed class RunnerSetSpec
     public void Refuses_two_runners_of_one_kind() =>
         Assert.Throws<ArgumentException>(() => new RunnerSet(new NoopRunner(), new NoopRunner()));
 
-    private sealed class Faulty(bool late) : IWorkRunner
+    private sealed class ThrowingRunner(bool throwsAsynchronously) : IWorkRunner
     {
         public string Kind => NoopWork.KindName;
 
-        public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop) => late ? Late() : throw new InvalidTimeZoneException("oh");
+        public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop) => throwsAsynchronously ? ThrowAsync() : throw new InvalidTimeZoneException("oh");
 
-        private static async ValueTask<RunEnd> Late()
+        private static async ValueTask<RunEnd> ThrowAsync()
         {
             await Task.Yield();
             throw new InvalidTimeZoneException("oh");

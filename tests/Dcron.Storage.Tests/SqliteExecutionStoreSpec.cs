@@ -31,7 +31,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     public async Task Reports_a_missing_directory()
     {
         var missing = Path.Combine(folder, "no", "such");
-        var error = await FailureAsync(missing);
+        var error = await AssertInitializeFailsAsync(missing);
         Assert.Equal(
             $"The history in {Path.Combine(missing, "history.db")} cannot be opened: the directory {missing} does not exist. "
             + "Create it, or set dcron.data-dir to an existing directory.",
@@ -43,7 +43,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     {
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         await File.WriteAllTextAsync(Path.Combine(other, "history.db"), new string('x', 5_000));
-        var error = await FailureAsync(other);
+        var error = await AssertInitializeFailsAsync(other);
         Assert.StartsWith($"The history in {Path.Combine(other, "history.db")} is not an SQLite database.", error.Message, StringComparison.Ordinal);
     }
 
@@ -52,7 +52,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
     {
         var other = Directory.CreateDirectory(Path.Combine(folder, "other")).FullName;
         Directory.CreateDirectory(Path.Combine(other, "history.db"));
-        var error = await FailureAsync(other);
+        var error = await AssertInitializeFailsAsync(other);
         Assert.Contains($"cannot be opened or written by user '{Environment.UserName}'", error.Message, StringComparison.Ordinal);
         Assert.Contains(other, error.Message, StringComparison.Ordinal);
     }
@@ -68,7 +68,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
             await command.ExecuteNonQueryAsync();
         }
 
-        var error = await FailureAsync(folder);
+        var error = await AssertInitializeFailsAsync(folder);
         Assert.Contains("schema version 999, written by a newer dcrond", error.Message, StringComparison.Ordinal);
     }
 
@@ -80,7 +80,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         {
             await connection.OpenAsync();
             await using var command = connection.CreateCommand();
-            command.CommandText = FirstRelease;
+            command.CommandText = FirstReleaseSql;
             await command.ExecuteNonQueryAsync();
         }
 
@@ -94,7 +94,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         Assert.Equal("old output", (await store.FindAsync(kept[1].Id.Execution, CancellationToken.None))!.Attempts[0].Output);
     }
 
-    private const string FirstRelease =
+    private const string FirstReleaseSql =
         """
         CREATE TABLE dcron_attempts (
           job text NOT NULL, due bigint NOT NULL, suffix text NOT NULL, node text NOT NULL, number integer NOT NULL,
@@ -115,7 +115,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         INSERT INTO dcron_skips VALUES ('backup', 1795521660000, 1795521600000, '', 'paused', '* * * * *', 'Europe/Berlin', 1795521660000);
         """;
 
-    private static async Task<StoreUnavailableException> FailureAsync(string folder)
+    private static async Task<StoreUnavailableException> AssertInitializeFailsAsync(string folder)
     {
         await using var store = SqlExecutionStore.OnSqlite(folder);
         return await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(CancellationToken.None));

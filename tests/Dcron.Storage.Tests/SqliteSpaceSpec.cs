@@ -16,7 +16,7 @@ public sealed class SqliteSpaceSpec : IDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private string File => Path.Combine(folder, "history.db");
+    private string DatabaseFile => Path.Combine(folder, "history.db");
 
     [Theory]
     [InlineData(false)]
@@ -27,9 +27,9 @@ public sealed class SqliteSpaceSpec : IDisposable
         await using var store = SqlExecutionStore.OnSqlite(folder);
         await store.InitializeAsync(Cancel);
         var last = await WriteAndTrimAsync(store);
-        Assert.InRange(new FileInfo(File).Length, 30 << 20, long.MaxValue);
+        Assert.InRange(new FileInfo(DatabaseFile).Length, 30 << 20, long.MaxValue);
 
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
 
         Assert.InRange(new DirectoryInfo(folder).GetFiles().Sum(file => file.Length), 1, 1 << 20);
         Assert.Equal(last.Output, Assert.Single((await store.FindAsync(last.Id.Execution, Cancel))!.Attempts).Output);
@@ -41,12 +41,12 @@ public sealed class SqliteSpaceSpec : IDisposable
         await using var store = SqlExecutionStore.OnSqlite(folder);
         await store.InitializeAsync(Cancel);
         var last = await WriteAndTrimAsync(store);
-        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await using var connection = new SqliteConnection($"Data Source={DatabaseFile};Pooling=False");
         await connection.OpenAsync(Cancel);
-        await using var command = connection.Command("SELECT output FROM dcron_attempts", []);
+        await using var command = connection.BuildCommand("SELECT output FROM dcron_attempts", []);
         await using var reader = await command.ExecuteReaderAsync(Cancel);
 
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
 
         Assert.True(await reader.ReadAsync(Cancel));
         Assert.Equal(last.Output, reader.GetString(0));
@@ -58,7 +58,7 @@ public sealed class SqliteSpaceSpec : IDisposable
     [InlineData(150, 2000, true)]
     [InlineData(250, 2000, false)]
     public void Warns_when_less_than_a_tenth_and_less_than_a_gibibyte_is_free(long freeMiB, long totalMiB, bool warns) =>
-        Assert.Equal(warns, SqliteSpace.Warning(File, freeMiB << 20, totalMiB << 20).Contains($"only {freeMiB} MiB free", StringComparison.Ordinal));
+        Assert.Equal(warns, SqliteSpace.GetLowSpaceWarning(DatabaseFile, freeMiB << 20, totalMiB << 20).Contains($"only {freeMiB} MiB free", StringComparison.Ordinal));
 
     public void Dispose() => Directory.Delete(folder, recursive: true);
 
@@ -76,7 +76,7 @@ public sealed class SqliteSpaceSpec : IDisposable
 
     private async Task CreateWithoutAutoVacuumAsync()
     {
-        await using var connection = new SqliteConnection($"Data Source={File};Pooling=False");
+        await using var connection = new SqliteConnection($"Data Source={DatabaseFile};Pooling=False");
         await connection.OpenAsync(Cancel);
         await using var command = connection.CreateCommand();
         command.CommandText = "PRAGMA journal_mode = WAL; CREATE TABLE earlier (id integer)";

@@ -9,11 +9,11 @@ var report = new Report();
 var tiers = new Tiers(report);
 await (args switch
 {
-    [] => tiers.QuickAsync(),
-    ["all"] => tiers.AllAsync(),
-    ["release"] => tiers.ReleaseAsync(),
-    ["explore"] => tiers.ExploreAsync("300"),
-    ["explore", var seconds] => tiers.ExploreAsync(seconds),
-    _ => tiers.NamedAsync(args),
+    [] => tiers.RunQuickAsync(),
+    ["all"] => tiers.RunAllAsync(),
+    ["release"] => tiers.RunReleaseAsync(),
+    ["explore"] => tiers.RunExploreAsync("300"),
+    ["explore", var seconds] => tiers.RunExploreAsync(seconds),
+    _ => tiers.RunNamedAsync(args),
 });
 return report.Finish();

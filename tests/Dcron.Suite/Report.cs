@@ -10,7 +10,7 @@ internal sealed class Report
 
     /// <summary>Runs the lanes concurrently.</summary>
     /// <returns>True if nothing has failed so far.</returns>
-    public async Task<bool> StageAsync(string name, params Func<Task>[] lanes)
+    public async Task<bool> RunStageAsync(string name, params Func<Task>[] lanes)
     {
         Console.WriteLine($"== {name}");
         var (since, before) = (TimeProvider.System.GetTimestamp(), CpuTicks.Read());
@@ -27,17 +27,17 @@ internal sealed class Report
     {
         results.Enqueue(result);
         var counts = result is { Passed: 0, Failed: 0, Skips: [] } ? "" : $"{result.Passed} passed, {result.Failed} failed, {result.Skips.Count} skipped, ";
-        Console.WriteLine($"{result.Name}: {counts}{result.Took.TotalSeconds:0} s");
+        Console.WriteLine($"{result.Name}: {counts}{result.Duration.TotalSeconds:0} s");
     }
 
     /// <returns>The exit code.</returns>
     public int Finish()
     {
-        Section("Stages", stages);
+        PrintSection("Stages", stages);
         var specs = results.SelectMany(result => result.Specs).OrderByDescending(spec => spec.Seconds).Take(15);
-        Section("Slowest specs", specs.Select(spec => $"{spec.Seconds,6:0} s: {spec.Name}"));
+        PrintSection("Slowest specs", specs.Select(spec => $"{spec.Seconds,6:0} s: {spec.Name}"));
         var skips = results.SelectMany(result => result.Skips).ToList();
-        Section("Skipped", skips.CountBy(reason => reason).Select(reason => $"{reason.Value,6}: {reason.Key}"));
+        PrintSection("Skipped", skips.CountBy(reason => reason).Select(reason => $"{reason.Value,6}: {reason.Key}"));
 
         // Failures come last, for readers who see only the end of the output.
         var failures = results.SelectMany(result => result.Failures).ToList();
@@ -51,7 +51,7 @@ internal sealed class Report
         return failed == 0 ? 0 : 1;
     }
 
-    private static void Section(string title, IEnumerable<string> lines)
+    private static void PrintSection(string title, IEnumerable<string> lines)
     {
         if (lines.ToList() is { Count: > 0 } all) Console.WriteLine($"{title}:\n{string.Join('\n', all)}");
     }

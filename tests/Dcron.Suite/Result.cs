@@ -1,9 +1,9 @@
 namespace Dcron.Suite;
 
 /// <summary>The result of one test project or other step.</summary>
-internal sealed record Result(string Name, int Passed, int Failed, TimeSpan Took)
+internal sealed record Result(string Name, int Passed, int Failed, TimeSpan Duration)
 {
-    public const int LinesOfAFailure = 16;
+    public const int MaxFailureLines = 16;
 
     /// <summary>Failure messages. The first line of each names the failed test or step.</summary>
     public IReadOnlyList<string> Failures { get; init; } = [];

@@ -8,19 +8,19 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
     public const string Logs = "artifacts/test-results";
 
     // Each test has its own timeout. This one ends a hanging build or fixture.
-    private static readonly TimeSpan Limit = Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore" ? Timeout.InfiniteTimeSpan : TimeSpan.FromHours(1);
+    private static readonly TimeSpan StepTimeout = Environment.GetEnvironmentVariable("TEST_DEPTH") == "explore" ? Timeout.InfiniteTimeSpan : TimeSpan.FromHours(1);
 
     /// <summary>Output lines that contain this text are also printed as progress.</summary>
-    public string? Shows { get; init; }
+    public string? ProgressMarker { get; init; }
 
     /// <summary>Creates a step that runs an already built project.</summary>
-    public static Step Of(string name, string project, params string[] arguments) =>
-        new(name, "dotnet", [Path.Combine(OutputOf(project), Path.GetFileName(project) + ".dll"), .. arguments]);
+    public static Step ForProject(string name, string project, params string[] arguments) =>
+        new(name, "dotnet", [Path.Combine(GetOutputDirectory(project), Path.GetFileName(project) + ".dll"), .. arguments]);
 
-    public static string OutputOf(string project) => Path.Combine(project, "bin", "Release", "net10.0");
+    public static string GetOutputDirectory(string project) => Path.Combine(project, "bin", "Release", "net10.0");
 
     /// <summary>Runs the step and counts it as one test, which passes on exit code 0.</summary>
-    public async Task<Result> CountAsync()
+    public async Task<Result> RunAsync()
     {
         var (path, since) = (Path.Combine(Logs, Name + ".log"), TimeProvider.System.GetTimestamp());
         var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
@@ -31,10 +31,10 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
             var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
-            await process.WaitForExitAsync().WaitAsync(Limit, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await process.WaitForExitAsync().WaitAsync(StepTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!process.HasExited)
             {
-                await log.WriteLineAsync($"Killed after {Limit.TotalMinutes} minutes.");
+                await log.WriteLineAsync($"Killed after {StepTimeout.TotalMinutes} minutes.");
                 process.Kill(entireProcessTree: true);
                 await process.WaitForExitAsync();
             }
@@ -45,7 +45,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
 
         var took = TimeProvider.System.GetElapsedTime(since);
         if (process.ExitCode == 0) return new Result(Name, 1, 0, took);
-        string[] failure = [$"{Name} exited with {process.ExitCode}; the end of {path}:", .. File.ReadLines(path).TakeLast(Result.LinesOfAFailure - 1)];
+        string[] failure = [$"{Name} exited with {process.ExitCode}; the end of {path}:", .. File.ReadLines(path).TakeLast(Result.MaxFailureLines - 1)];
         return new Result(Name, 0, 1, took) { Failures = [string.Join('\n', failure)] };
     }
 
@@ -55,7 +55,7 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
             while (from.ReadLine() is { } line)
             {
                 to.WriteLine(line);
-                if (Shows is not null && line.Contains(Shows, StringComparison.Ordinal)) Console.WriteLine(line.Split(" -> ")[0]);
+                if (ProgressMarker is not null && line.Contains(ProgressMarker, StringComparison.Ordinal)) Console.WriteLine(line.Split(" -> ")[0]);
             }
         },
         CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -24,7 +24,7 @@ internal sealed record TestProject(string Name)
 
     public string ProjectFile => $"tests/{Name}/{Name}.csproj";
 
-    public string Folder => Step.OutputOf($"tests/{Name}");
+    public string Folder => Step.GetOutputDirectory($"tests/{Name}");
 
     public bool HasOnlySystemTests => XDocument.Load(ProjectFile).Descendants("AssemblyAttribute")
         .Any(attribute => (string?)attribute.Attribute("Include") == "Dcron.Testing.SystemTestAttribute");
@@ -34,7 +34,7 @@ internal sealed record TestProject(string Name)
     {
         var trx = Path.Combine(Step.Logs, Title + ".trx");
         File.Delete(trx);
-        var run = await Step.Of(Title, $"tests/{Name}", ["-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx, .. filter]).CountAsync();
+        var run = await Step.ForProject(Title, $"tests/{Name}", ["-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx, .. filter]).RunAsync();
 
         var parts = (File.Exists(trx) ? XDocument.Load(trx).Descendants() : []).ToLookup(element => element.Name.LocalName);
         var tests = parts["UnitTestResult"];
@@ -42,11 +42,11 @@ internal sealed record TestProject(string Name)
         // A crash or an empty run is a failure that the test counts do not show.
         if (failed == 0 && (run.Failed > 0 || (passed == 0 && !MayBeEmpty))) failed = 1;
         var unexplained = run.Failures is [var crash] ? crash : $"{Title} has no test";
-        return new Result(Title, passed, failed, run.Took)
+        return new Result(Title, passed, failed, run.Duration)
         {
-            Failures = failed == 0 ? [] : [.. WithOutcome("Failed").Select(FailureOf).DefaultIfEmpty(unexplained)],
-            Skips = [.. WithOutcome("NotExecuted").Concat(WithOutcome("NotRunnable")).Select(SkipReasonOf)],
-            Specs = [.. tests.GroupBy(SpecOf).Select(spec => (spec.Key, spec.Sum(Seconds)))],
+            Failures = failed == 0 ? [] : [.. WithOutcome("Failed").Select(FormatFailure).DefaultIfEmpty(unexplained)],
+            Skips = [.. WithOutcome("NotExecuted").Concat(WithOutcome("NotRunnable")).Select(GetSkipReason)],
+            Specs = [.. tests.GroupBy(GetSpecName).Select(spec => (spec.Key, spec.Sum(GetDurationSeconds)))],
         };
 
         IEnumerable<XElement> WithOutcome(string outcome) => tests.Where(test => (string?)test.Attribute("outcome") == outcome);
@@ -54,21 +54,21 @@ internal sealed record TestProject(string Name)
 
     public override string ToString() => Name;
 
-    private static string SpecOf(XElement test) => Path.GetFileNameWithoutExtension(test.Attribute("testName")!.Value.Split('(')[0]);
+    private static string GetSpecName(XElement test) => Path.GetFileNameWithoutExtension(test.Attribute("testName")!.Value.Split('(')[0]);
 
     // xunit gives no reason for an explicit test.
-    private static string SkipReasonOf(XElement test) =>
+    private static string GetSkipReason(XElement test) =>
         test.Descendants().FirstOrDefault(part => part.Name.LocalName is "Message" or "StdOut")?.Value.Trim() is { Length: > 0 } reason
-            ? $"{SpecOf(test).Split('.')[^1]}: {reason}"
+            ? $"{GetSpecName(test).Split('.')[^1]}: {reason}"
             : "runs only on request (explore, measurements, freezing stored data)";
 
-    private static string FailureOf(XElement test)
+    private static string FormatFailure(XElement test)
     {
         var places = Lines("StackTrace").Where(line => line.Contains(":line ", StringComparison.Ordinal)).Take(3).Select(Path.GetFileName);
-        return string.Join('\n', [test.Attribute("testName")!.Value, string.Join(" < ", places), .. Lines("Message").Take(Result.LinesOfAFailure - 2)]);
+        return string.Join('\n', [test.Attribute("testName")!.Value, string.Join(" < ", places), .. Lines("Message").Take(Result.MaxFailureLines - 2)]);
 
         IEnumerable<string> Lines(string of) => test.Descendants().Where(part => part.Name.LocalName == of).SelectMany(part => part.Value.Split('\n'));
     }
 
-    private static double Seconds(XElement test) => TimeSpan.Parse(test.Attribute("duration")!.Value, CultureInfo.InvariantCulture).TotalSeconds;
+    private static double GetDurationSeconds(XElement test) => TimeSpan.Parse(test.Attribute("duration")!.Value, CultureInfo.InvariantCulture).TotalSeconds;
 }

@@ -11,12 +11,12 @@ internal sealed class Tiers(Report report)
 
     private const string Benchmarks = "bench/Dcron.Benchmarks";
 
-    private const string Packages = "Dcron.SystemTests.Packages.*";
+    private const string PackageTestClasses = "Dcron.SystemTests.Packages.*";
 
     private static readonly string[] NoSystemTests = ["-trait-", "tier=system"], NoReleaseTests = ["-trait-", "tier=release"];
 
     // Every step of CI has the same options, so each project is compiled once.
-    private static readonly string[] AsShipped =
+    private static readonly string[] ReleaseBuildOptions =
     [
         "--configuration", "Release", "-p:Checks=ci", "-p:UseCurrentRuntimeIdentifier=true", "-p:AppendRuntimeIdentifierToOutputPath=false",
         "-p:SelfContained=false", "-p:PublishReadyToRun=true",
@@ -24,14 +24,14 @@ internal sealed class Tiers(Report report)
 
     private static IEnumerable<TestProject> QuickProjects => TestProject.All.Where(project => !project.HasOnlySystemTests);
 
-    public async Task QuickAsync()
+    public async Task RunQuickAsync()
     {
-        if (!await report.StageAsync("Build", () => BuildAsync(QuickProjects))) return;
-        await report.StageAsync("Quick tests", () => TwoAtATimeAsync(QuickProjects, NoSystemTests));
+        if (!await report.RunStageAsync("Build", () => BuildAsync(QuickProjects))) return;
+        await report.RunStageAsync("Quick tests", () => RunInTwoLanesAsync(QuickProjects, NoSystemTests));
         Console.WriteLine("Left out: system tests, and nine tenths of each simulation. For more, run: ./build.sh test all");
     }
 
-    public async Task NamedAsync(string[] parts)
+    public async Task RunNamedAsync(string[] parts)
     {
         var projects = TestProject.All.Where(project => parts.Any(part => project.Name.Contains(part, StringComparison.Ordinal))).ToList();
         if (projects.Count == 0)
@@ -41,39 +41,39 @@ internal sealed class Tiers(Report report)
         }
 
         Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
-        if (!await report.StageAsync("Build", () => BuildAsync(projects), () => InstallAsync(parts))) return;
-        await report.StageAsync("Tests", () => InTurnAsync(projects, NoReleaseTests));
+        if (!await report.RunStageAsync("Build", () => BuildAsync(projects), () => InstallDependenciesAsync(parts))) return;
+        await report.RunStageAsync("Tests", () => RunSequentiallyAsync(projects, NoReleaseTests));
     }
 
-    public async Task ReleaseAsync()
+    public async Task RunReleaseAsync()
     {
         Environment.SetEnvironmentVariable("TEST_DEPTH", "full");
-        if (!await report.StageAsync("Build", () => BuildAsync([.. QuickProjects, TestProject.System]), () => InstallAsync("System"))) return;
-        await report.StageAsync("Quick tests with whole simulations", () => TwoAtATimeAsync(QuickProjects, NoSystemTests));
-        await report.StageAsync("Older upgrades and long scenarios", () => InTurnAsync([TestProject.System], "-trait", "tier=release"));
+        if (!await report.RunStageAsync("Build", () => BuildAsync([.. QuickProjects, TestProject.System]), () => InstallDependenciesAsync("System"))) return;
+        await report.RunStageAsync("Quick tests with whole simulations", () => RunInTwoLanesAsync(QuickProjects, NoSystemTests));
+        await report.RunStageAsync("Older upgrades and long scenarios", () => RunSequentiallyAsync([TestProject.System], "-trait", "tier=release"));
     }
 
-    public async Task ExploreAsync(string seconds)
+    public async Task RunExploreAsync(string seconds)
     {
         Environment.SetEnvironmentVariable("TEST_DEPTH", "explore");
         List<TestProject> projects = [.. QuickProjects, TestProject.System];
-        if (!await report.StageAsync("Build", () => BuildAsync(projects))) return;
-        if (!await report.StageAsync("Quick tests with new seeds", () => TwoAtATimeAsync(QuickProjects, NoSystemTests))) return;
+        if (!await report.RunStageAsync("Build", () => BuildAsync(projects))) return;
+        if (!await report.RunStageAsync("Quick tests with new seeds", () => RunInTwoLanesAsync(QuickProjects, NoSystemTests))) return;
 
         Environment.SetEnvironmentVariable("CsCheck_Time", seconds);
-        await report.StageAsync("Simulations and fuzzers with new seeds", () => InTurnAsync(
+        await report.RunStageAsync("Simulations and fuzzers with new seeds", () => RunSequentiallyAsync(
             projects.Select(project => project with { MayBeEmpty = true }),
             "-explicit", "only", "-method", "*whatever_happens", "-method", "*Survives_fuzzing_for_longer"));
         var building = new Step("build-bench", "dotnet", ["build", Benchmarks, "--configuration", "Release", "-p:Checks=false"]);
-        if (await PrepareAsync(building)) await report.StageAsync("Every benchmark, briefly", () => BenchAsync("all"));
+        if (await RunSetupStepAsync(building)) await report.RunStageAsync("Every benchmark, briefly", () => RunBenchmarksAsync("all"));
     }
 
-    public async Task AllAsync()
+    public async Task RunAllAsync()
     {
         Environment.SetEnvironmentVariable("TEST_DEPTH", "ci");
-        var installing = InstallAsync();
-        var isPublished = await report.StageAsync("Build with analyzers", () => PrepareAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. AsShipped])))
-            && await report.StageAsync("Publish", () => PublishAsync("src/Dcron.Node", "dcrond"), () => PublishAsync("src/Dcron.Cli", "dcron"));
+        var installing = InstallDependenciesAsync();
+        var isPublished = await report.RunStageAsync("Build with analyzers", () => RunSetupStepAsync(new Step("build", "dotnet", ["build", "Dcron.sln", .. ReleaseBuildOptions])))
+            && await report.RunStageAsync("Publish", () => PublishAsync("src/Dcron.Node", "dcrond"), () => PublishAsync("src/Dcron.Cli", "dcron"));
         await installing;
         if (!isPublished) return;
 
@@ -82,29 +82,29 @@ internal sealed class Tiers(Report report)
         foreach (var project in TestProject.All) Precompiled.CopyInto(project.Folder);
 
         // The package tests come first: they compile an earlier release, and the compiler is still warm.
-        await report.StageAsync("Packages, servers, benchmark, chaos and unit tests", () => TwoAtATimeAsync(QuickProjects, [], PackagesAsync, async () =>
+        await report.RunStageAsync("Packages, servers, benchmark, chaos and unit tests", () => RunInTwoLanesAsync(QuickProjects, [], RunPackageTestsAsync, async () =>
         {
-            await TwoAtATimeAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System), []);
+            await RunInTwoLanesAsync(TestProject.All.Where(project => project.HasOnlySystemTests && project != TestProject.System), []);
             // Each scenario starts nodes of its own. These two cover HTTP and shell jobs, and "explore" runs the others.
-            await BenchAsync("spread", "soak");
-            await ChaosAsync();
+            await RunBenchmarksAsync("spread", "soak");
+            await RunChaosAsync();
         }));
-        await report.StageAsync("System tests", () => InTurnAsync([TestProject.System], ["-class-", Packages, .. NoReleaseTests]));
+        await report.RunStageAsync("System tests", () => RunSequentiallyAsync([TestProject.System], ["-class-", PackageTestClasses, .. NoReleaseTests]));
     }
 
     private Task<bool> PublishAsync(string project, string program) =>
-        PrepareAsync(new Step($"publish-{program}", "dotnet", ["publish", project, "--no-build", .. AsShipped, "--output", $"artifacts/{program}"]));
+        RunSetupStepAsync(new Step($"publish-{program}", "dotnet", ["publish", project, "--no-build", .. ReleaseBuildOptions, "--output", $"artifacts/{program}"]));
 
-    private async Task PackagesAsync()
+    private async Task RunPackageTestsAsync()
     {
-        await PrepareAsync(Step.Of("pack", "packaging/Dcron.Pack", "--for-tests", "artifacts/packed"));
-        await InTurnAsync([TestProject.System with { Title = "Packages" }], ["-class", Packages, "-maxThreads", "2", .. NoReleaseTests]);
+        await RunSetupStepAsync(Step.ForProject("pack", "packaging/Dcron.Pack", "--for-tests", "artifacts/packed"));
+        await RunSequentiallyAsync([TestProject.System with { Title = "Packages" }], ["-class", PackageTestClasses, "-maxThreads", "2", .. NoReleaseTests]);
     }
 
-    private async Task BenchAsync(params string[] scenarios) => report.Add(await Step.Of("bench", Benchmarks, [.. scenarios, "--short"]).CountAsync());
+    private async Task RunBenchmarksAsync(params string[] scenarios) => report.Add(await Step.ForProject("bench", Benchmarks, [.. scenarios, "--short"]).RunAsync());
 
-    private async Task ChaosAsync() => report.Add(OperatingSystem.IsLinux()
-        ? await Step.Of("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "100", "--seed", ChaosSeed).CountAsync()
+    private async Task RunChaosAsync() => report.Add(OperatingSystem.IsLinux()
+        ? await Step.ForProject("chaos", "tests/Dcron.Chaos", "--minutes", "2", "--jobs", "100", "--seed", ChaosSeed).RunAsync()
         : new Result("chaos", 0, 0, TimeSpan.Zero) { Skips = ["chaos needs Linux"] });
 
     // Uses the same options as "./build.sh run", so that the two share their build output.
@@ -113,27 +113,27 @@ internal sealed class Tiers(Report report)
         var filter = Path.Combine(Step.Logs, "Tests.slnf");
         var files = new JsonArray([.. projects.Select(project => JsonValue.Create(project.ProjectFile))]);
         File.WriteAllText(filter, new JsonObject { ["solution"] = new JsonObject { ["path"] = "../../Dcron.sln", ["projects"] = files } }.ToJsonString());
-        return PrepareAsync(new Step("build", "dotnet", ["build", filter, "--configuration", "Release", "-p:Checks=false"]) { Shows = " -> " });
+        return RunSetupStepAsync(new Step("build", "dotnet", ["build", filter, "--configuration", "Release", "-p:Checks=false"]) { ProgressMarker = " -> " });
     }
 
-    private Task InstallAsync(params string[] projects) => OperatingSystem.IsWindows()
+    private Task InstallDependenciesAsync(params string[] projects) => OperatingSystem.IsWindows()
         ? Task.CompletedTask
-        : PrepareAsync(new Step("deps", "bash", ["build.sh", "deps", .. projects]) { Shows = "build.sh deps:" });
+        : RunSetupStepAsync(new Step("deps", "bash", ["build.sh", "deps", .. projects]) { ProgressMarker = "build.sh deps:" });
 
-    private async Task<bool> PrepareAsync(Step step)
+    private async Task<bool> RunSetupStepAsync(Step step)
     {
-        var result = await step.CountAsync();
+        var result = await step.RunAsync();
         report.Add(result with { Passed = 0 });
         return result.Failed == 0;
     }
 
-    private async Task InTurnAsync(IEnumerable<TestProject> projects, params string[] filter)
+    private async Task RunSequentiallyAsync(IEnumerable<TestProject> projects, params string[] filter)
     {
         foreach (var project in projects) report.Add(await project.RunAsync(filter));
     }
 
     /// <param name="first">Tasks that the two lanes run before any project.</param>
-    private Task TwoAtATimeAsync(IEnumerable<TestProject> projects, string[] filter, params Func<Task>[] first)
+    private Task RunInTwoLanesAsync(IEnumerable<TestProject> projects, string[] filter, params Func<Task>[] first)
     {
         var waiting = new ConcurrentQueue<TestProject>(projects);
         return Task.WhenAll(LaneAsync(first.ElementAtOrDefault(0)), LaneAsync(first.ElementAtOrDefault(1)));
@@ -141,10 +141,10 @@ internal sealed class Tiers(Report report)
         async Task LaneAsync(Func<Task>? before)
         {
             if (before is not null) await before();
-            await InTurnAsync(Take(), filter);
+            await RunSequentiallyAsync(DequeueProjects(), filter);
         }
 
-        IEnumerable<TestProject> Take()
+        IEnumerable<TestProject> DequeueProjects()
         {
             while (waiting.TryDequeue(out var project)) yield return project;
         }

@@ -11,7 +11,7 @@ public static class FreePorts
     private const int Count = 20_000;
 
     // Concurrent test runs start at different offsets.
-    private static int given = Random.Shared.Next(Count);
+    private static int offset = Random.Shared.Next(Count);
 
     // Other test processes use the same range, so each process reserves a number by holding its UDP port until it exits.
     private static readonly ConcurrentBag<UdpClient> Claims = [];
@@ -20,7 +20,7 @@ public static class FreePorts
     {
         while (true)
         {
-            var port = First + (Interlocked.Increment(ref given) % Count);
+            var port = First + (Interlocked.Increment(ref offset) % Count);
             if (TryClaim(port)) return port;
         }
     }

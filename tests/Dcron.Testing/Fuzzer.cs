@@ -13,9 +13,9 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     private const int MaxFindings = 10;
 
     /// <summary>Far more than any input needs on a busy machine.</summary>
-    private static readonly TimeSpan HangAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan HangTimeout = TimeSpan.FromSeconds(30);
 
-    private static readonly byte[][] Edges =
+    private static readonly byte[][] EdgeCases =
     [
         [0], [0, 0], [0x80], [0xFF], [0xFF, 0xFF, 0xFF, 0x7F], [0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x7F], [0xED, 0xA0, 0x80],
         .. Utf8(["0", "-1", "60", "9999", "2147483647", "99999999999999999999", "1e999", "null", "\\ud800", "\\u0000", "\uFEFF", "語", "😀", "٣", "\r\n"]),
@@ -25,10 +25,10 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     private byte[] current = [];
 
     /// <summary>For a parser of text. Bytes that are not UTF-8 arrive as replacement characters.</summary>
-    public static Fuzzer OfText(IEnumerable<string> corpus, Func<string, bool> parse) => new([.. Utf8(corpus)], bytes => parse(Encoding.UTF8.GetString(bytes)));
+    public static Fuzzer ForText(IEnumerable<string> corpus, Func<string, bool> parse) => new([.. Utf8(corpus)], bytes => parse(Encoding.UTF8.GetString(bytes)));
 
     /// <summary>Fuzzes with a fixed seed, so every run has the same inputs.</summary>
-    public Task RunAsync(int inputs) => RunAsync(seed: 1, count => count < TestDepth.Share(inputs));
+    public Task RunAsync(int inputs) => RunAsync(seed: 1, count => count < TestDepth.Scale(inputs));
 
     /// <summary>Fuzzes with a random seed, for this parser's share of the seconds in <c>CsCheck_Time</c>.</summary>
     /// <param name="parsers">How many parsers share the time.</param>
@@ -39,39 +39,39 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
         return RunAsync(Random.Shared.Next(), _ => TimeProvider.System.GetElapsedTime(began).TotalSeconds < seconds);
     }
 
-    private async Task RunAsync(int seed, Func<int, bool> goesOn)
+    private async Task RunAsync(int seed, Func<int, bool> shouldContinue)
     {
-        Assert.All(corpus, input => Assert.True(parse(input), $"The corpus has an invalid input: {Show(input)}"));
-        var run = Task.Factory.StartNew(() => Fuzz(new Random(seed), goesOn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        Assert.All(corpus, input => Assert.True(parse(input), $"The corpus has an invalid input: {Describe(input)}"));
+        var run = Task.Factory.StartNew(() => Fuzz(new Random(seed), shouldContinue), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         while (!run.IsCompleted)
         {
             var before = Volatile.Read(ref current);
-            await ((Task)run).WaitAsync(HangAfter, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (!run.IsCompleted && ReferenceEquals(before, Volatile.Read(ref current))) Assert.Fail($"Seed {seed}: the parser hangs on {Show(before)}");
+            await ((Task)run).WaitAsync(HangTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!run.IsCompleted && ReferenceEquals(before, Volatile.Read(ref current))) Assert.Fail($"Seed {seed}: the parser hangs on {Describe(before)}");
         }
 
         var findings = await run;
-        Assert.True(findings.Count == 0, $"Seed {seed}:\n{string.Join('\n', findings.Select(finding => $"{finding.Key} on {Show(finding.Value)}"))}");
+        Assert.True(findings.Count == 0, $"Seed {seed}:\n{string.Join('\n', findings.Select(finding => $"{finding.Key} on {Describe(finding.Value)}"))}");
     }
 
     /// <returns>The shortest input for each kind of failure.</returns>
-    private Dictionary<string, byte[]> Fuzz(Random random, Func<int, bool> goesOn)
+    private Dictionary<string, byte[]> Fuzz(Random random, Func<int, bool> shouldContinue)
     {
         var findings = new Dictionary<string, byte[]>(StringComparer.Ordinal);
-        for (var count = 0; goesOn(count) && findings.Count < MaxFindings; count++)
+        for (var count = 0; shouldContinue(count) && findings.Count < MaxFindings; count++)
         {
             var input = new List<byte>(corpus[random.Next(corpus.Count)]);
             do Mutate(input, random);
             while (random.Next(2) == 0);
             byte[] bytes = [.. input.Take(MaxInputBytes)];
             Volatile.Write(ref current, bytes);
-            if (FailureOn(bytes) is { } failure && (!findings.TryGetValue(failure, out var known) || bytes.Length < known.Length)) findings[failure] = bytes;
+            if (FindFailure(bytes) is { } failure && (!findings.TryGetValue(failure, out var known) || bytes.Length < known.Length)) findings[failure] = bytes;
         }
 
         return findings;
     }
 
-    private string? FailureOn(byte[] input)
+    private string? FindFailure(byte[] input)
     {
         var before = GC.GetAllocatedBytesForCurrentThread();
         try
@@ -91,7 +91,7 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     {
         var at = random.Next(input.Count + 1);
         var length = Math.Min(input.Count - at, random.Next(1, random.Next(2) == 0 ? 3 : 40));
-        var (edge, other) = (Edges[random.Next(Edges.Length)], corpus[random.Next(corpus.Count)]);
+        var (edge, other) = (EdgeCases[random.Next(EdgeCases.Length)], corpus[random.Next(corpus.Count)]);
         switch (random.Next(12))
         {
             case 0 or 1 when length > 0: input[at] = (byte)random.Next(256); break;
@@ -110,5 +110,5 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
 
     private static IEnumerable<byte[]> Utf8(IEnumerable<string> texts) => texts.Select(Encoding.UTF8.GetBytes);
 
-    private static string Show(byte[] input) => $"{input.Length} bytes, in Base64: {Convert.ToBase64String(input)}";
+    private static string Describe(byte[] input) => $"{input.Length} bytes, in Base64: {Convert.ToBase64String(input)}";
 }

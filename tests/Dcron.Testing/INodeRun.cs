@@ -10,9 +10,9 @@ public interface INodeRun : IAsyncDisposable
     int ExitCode { get; }
 
     /// <summary>The log so far.</summary>
-    string Said { get; }
+    string CombinedOutput { get; }
 
-    Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null);
+    Task<ProcessResult> StopAsync(string signal = "TERM", TimeSpan? within = null);
 
-    Task<Ended> EndAsync(TimeSpan? within = null);
+    Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null);
 }

@@ -2,11 +2,11 @@ namespace Dcron.Testing;
 
 public static class Repository
 {
-    public static string Root { get; } = Above(new DirectoryInfo(AppContext.BaseDirectory));
+    public static string Root { get; } = FindRoot(new DirectoryInfo(AppContext.BaseDirectory));
 
     public static string PathOf(string relative) => Path.GetFullPath(relative, Root);
 
-    private static string Above(DirectoryInfo folder) => File.Exists(Path.Combine(folder.FullName, "Dcron.sln"))
+    private static string FindRoot(DirectoryInfo folder) => File.Exists(Path.Combine(folder.FullName, "Dcron.sln"))
         ? folder.FullName
-        : Above(folder.Parent ?? throw new InvalidOperationException("These tests run within the repository."));
+        : FindRoot(folder.Parent ?? throw new InvalidOperationException("These tests run within the repository."));
 }

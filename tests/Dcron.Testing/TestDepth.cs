@@ -8,12 +8,12 @@ namespace Dcron.Testing;
 /// </summary>
 public static class TestDepth
 {
-    private static readonly string? Chosen = Environment.GetEnvironmentVariable("TEST_DEPTH");
+    private static readonly string? Level = Environment.GetEnvironmentVariable("TEST_DEPTH");
 
-    public static bool IsExploring => Chosen == "explore";
+    public static bool IsExploring => Level == "explore";
 
     /// <summary>Scales a case count, or a minimum that the cases must reach, to this run's depth.</summary>
-    public static int Share(int full) => Chosen switch
+    public static int Scale(int full) => Level switch
     {
         "full" or "explore" => full,
         "ci" => full * 4 / 10,

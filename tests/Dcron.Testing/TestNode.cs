@@ -46,7 +46,7 @@ public sealed class TestNode : IAsyncDisposable
 
     public HttpClient Http { get; }
 
-    public string Log => earlierLog + Run.Said;
+    public string Log => earlierLog + Run.CombinedOutput;
 
     /// <summary>The shims of the current and all earlier runs of this node.</summary>
     public TestShims Shims { get; } = new();
@@ -81,24 +81,24 @@ public sealed class TestNode : IAsyncDisposable
         ];
         string[] arguments = [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })];
         var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") };
-        return new TestNode(name, http, CommandOf(["dotnet", Program, .. arguments], environment), start) { Port = port };
+        return new TestNode(name, http, CreateCommand(["dotnet", Program, .. arguments], environment), start) { Port = port };
     }
 
     /// <summary>Starts a node from the node.conf that <c>init</c> or <c>join</c> wrote, on the address configured there.</summary>
-    /// <param name="before">A wrapper command that runs dcrond.</param>
-    public static TestNode StartAsSetUp(string name, string dataDir, HttpClient http, params string[] before) =>
-        new(name, http, CommandOf([.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"]));
+    /// <param name="wrapper">A wrapper command that runs dcrond.</param>
+    public static TestNode StartFromNodeConf(string name, string dataDir, HttpClient http, params string[] wrapper) =>
+        new(name, http, CreateCommand([.. wrapper, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"]));
 
     /// <summary>Starts a node with exactly these arguments.</summary>
     public static TestNode StartWith(string name, HttpClient http, string[] arguments, IReadOnlyDictionary<string, string> environment) =>
-        new(name, http, CommandOf(["dotnet", Program, .. arguments], environment));
+        new(name, http, CreateCommand(["dotnet", Program, .. arguments], environment));
 
-    public static string Program => Path.Combine(Published, "dcrond.dll");
+    public static string Program => Path.Combine(InstallDirectory, "dcrond.dll");
 
     // To test another release, set DCRON_PUBLISHED to the output directory of ./build.sh publish.
-    private static string Published => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published ? Path.Combine(published, "dcrond") : AppContext.BaseDirectory;
+    private static string InstallDirectory => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published ? Path.Combine(published, "dcrond") : AppContext.BaseDirectory;
 
-    public static string Conf(string name) => Path.Combine(Published, "hocon", name);
+    public static string ConfigPath(string name) => Path.Combine(InstallDirectory, "hocon", name);
 
     public Task UntilReadyAsync() => Until.TrueAsync($"{Name} is ready", async () =>
     {
@@ -108,9 +108,9 @@ public sealed class TestNode : IAsyncDisposable
     }, () => Log);
 
     /// <summary>Waits until the current process has logged this text, and fails as soon as it has ended without it.</summary>
-    public Task UntilLoggedAsync(string text) => Process.SaysAsync(text);
+    public Task UntilLoggedAsync(string text) => Process.WaitForOutputAsync(text);
 
-    public Task UntilAnswersAsync(string path, string text) =>
+    public Task UntilResponseContainsAsync(string path, string text) =>
         Until.SeenAsync($"{path} of {Name} contains {text}", () => Http.GetStringAsync(path), answer => answer.Contains(text, StringComparison.Ordinal));
 
     /// <summary>Sends SIGKILL. The shim and the commands keep running, as after a real crash.</summary>
@@ -123,13 +123,13 @@ public sealed class TestNode : IAsyncDisposable
     public async Task<int> TerminateAsync(string signal = "TERM") => (await Run.StopAsync(signal)).ExitCode;
 
     /// <summary>Waits for the node to exit by itself.</summary>
-    public async Task<int> ExitCodeAsync() => (await Run.EndAsync()).ExitCode;
+    public async Task<int> ExitCodeAsync() => (await Run.WaitForExitAsync()).ExitCode;
 
     /// <summary>Starts the node again with the same settings.</summary>
-    /// <param name="how">How to launch the node. Null to launch it as before.</param>
-    public void Restart(Func<Command, INodeRun>? how = null)
+    /// <param name="launcher">How to launch the node. Null to launch it as before.</param>
+    public void Restart(Func<Command, INodeRun>? launcher = null)
     {
-        start = how ?? start;
+        start = launcher ?? start;
         (earlierLog, Run) = (Log, start(command));
     }
 
@@ -143,14 +143,14 @@ public sealed class TestNode : IAsyncDisposable
 
     public async Task<JsonElement> GetAsync(string path)
     {
-        using var answer = await AskAsync(() => Http.GetAsync(path));
+        using var answer = await SendWithRetryAsync(() => Http.GetAsync(path));
         if (!answer.IsSuccessStatusCode) throw new HttpRequestException($"{Name}: GET {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}\n{Log}", null, answer.StatusCode);
         return await answer.Content.ReadFromJsonAsync<JsonElement>();
     }
 
     public async Task PutJobAsync(string name, object document)
     {
-        using var answer = await AskAsync(() => Http.PutAsJsonAsync($"/api/jobs/{name}", document));
+        using var answer = await SendWithRetryAsync(() => Http.PutAsJsonAsync($"/api/jobs/{name}", document));
         if (!answer.IsSuccessStatusCode) throw new InvalidOperationException($"PUT {name}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync()}");
     }
 
@@ -163,19 +163,19 @@ public sealed class TestNode : IAsyncDisposable
     }
 
     // Retries on 503, which a node on a busy machine may return.
-    private static async Task<HttpResponseMessage> AskAsync(Func<Task<HttpResponseMessage>> ask)
+    private static async Task<HttpResponseMessage> SendWithRetryAsync(Func<Task<HttpResponseMessage>> send)
     {
         var since = TimeProvider.System.GetTimestamp();
         while (true)
         {
-            var answer = await ask();
+            var answer = await send();
             if (answer.StatusCode != HttpStatusCode.ServiceUnavailable || TimeProvider.System.GetElapsedTime(since) > Until.Patience) return answer;
             answer.Dispose();
             await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System);
         }
     }
 
-    private static Command CommandOf(string[] line, IReadOnlyDictionary<string, string>? environment = null) => new(line[0], line[1..])
+    private static Command CreateCommand(string[] line, IReadOnlyDictionary<string, string>? environment = null) => new(line[0], line[1..])
     {
         Folder = Environment.CurrentDirectory,
         Variables = environment?.ToDictionary(variable => variable.Key, string? (variable) => variable.Value) ?? [],

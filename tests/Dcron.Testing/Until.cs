@@ -42,11 +42,11 @@ public static class Until
             // Measure up to the start of the read, so that a test process starved past its timeout polls once more.
             var waited = clock.GetElapsedTime(began, readAt);
             if (waited >= Patience) Assert.Fail($"Timed out after {Patience.TotalSeconds:0} s waiting for: {what}. Last seen: {last}\n{evidence?.Invoke()}");
-            await Task.Delay(PauseAfter(waited, clock.GetElapsedTime(readAt)), clock);
+            await Task.Delay(GetPollDelay(waited, clock.GetElapsedTime(readAt)), clock);
         }
     }
 
     // Poll quickly at first. Back off for long waits and expensive reads, to leave the CPU to the system under test.
-    private static TimeSpan PauseAfter(TimeSpan waited, TimeSpan readTook) =>
+    private static TimeSpan GetPollDelay(TimeSpan waited, TimeSpan readTook) =>
         TimeSpan.FromMilliseconds(Math.Clamp(Math.Max(waited.TotalMilliseconds / 5, readTook.TotalMilliseconds), 5, 250));
 }

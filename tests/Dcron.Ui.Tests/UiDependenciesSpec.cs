@@ -6,7 +6,7 @@ namespace Dcron.Ui.Tests;
 public sealed class UiDependenciesSpec
 {
     private static readonly string[] Allowed =
-        ["Dcron.Api.SignIn.", "Dcron.Api.Authentication.", "Dcron.Api.Http.NeedsAttribute", "Dcron.Api.Http.IAdmission", "Dcron.Api.Http.Admissions"];
+        ["Dcron.Api.SignIn.", "Dcron.Api.Authentication.", "Dcron.Api.Http.NeedsAttribute", "Dcron.Api.Http.IAccessRequirement", "Dcron.Api.Http.AccessRequirements"];
 
     [Fact]
     public void The_UI_uses_the_API_for_sign_in_and_route_metadata_only()

@@ -8,16 +8,16 @@ internal interface ICaller : IAsyncDisposable
     int ProcessId { get; }
 
     /// <summary>Resource usage so far, including the store's server.</summary>
-    Spent Spent { get; }
+    Spent Usage { get; }
 
-    /// <summary>Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.LoadWithin"/>.</summary>
+    /// <summary>Starts the scheduler and loads all jobs. Returns false if that exceeds <see cref="PeerCaller.GetLoadTimeout"/>.</summary>
     Task<bool> StartAsync(Workload work, string receiverUrl);
 
     /// <summary>Waits for the window to end, and reports the figures specific to this scheduler.</summary>
     Task ObserveAsync(Window window, long fires, Report report);
 
     /// <summary>Reports API response times under load. Runs after the window, because the requests would distort it.</summary>
-    Task QueryAsync(Report report);
+    Task MeasureQueriesAsync(Report report);
 }
 
 /// <summary>One scheduler's CPU cost and p99 lateness for a workload.</summary>
@@ -28,37 +28,37 @@ internal sealed record CallCost(double Cpu, double P99)
     public static async Task<CallCost?> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
     {
         await using var receiver = new Receiver();
-        await using var ending = caller;
+        await using var owned = caller;
         await receiver.StartAsync();
         if (!await caller.StartAsync(work, receiver.Url))
         {
-            report.Note($"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.LoadWithin(work).TotalSeconds} s");
+            report.AddNote($"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.GetLoadTimeout(work).TotalSeconds} s");
             return null;
         }
 
         var window = timing.NextWindow();
-        var fires = work.CountIn(window);
+        var fires = work.CountDueTimesIn(window);
         if (fires == 0) throw new BenchException($"nothing is due in a window of {timing.Seconds} s; use --seconds {work.Period}");
 
-        await window.BeginsAsync();
-        var before = caller.Spent;
+        await window.WaitForStartAsync();
+        var before = caller.Usage;
         await caller.ObserveAsync(window, fires, report);
-        var (after, resident) = (caller.Spent, Measures.ResidentMiB(caller.ProcessId));
+        var (after, resident) = (caller.Usage, Measures.ResidentMiB(caller.ProcessId));
 
-        var arrivals = await receiver.ReadAsync(work, window);
+        var arrivals = await receiver.WaitForArrivalsAsync(work, window);
         var keptUp = double.IsFinite(arrivals.Percentile(0.99));
-        if (!keptUp) report.Note($"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again");
+        if (!keptUp) report.AddNote($"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again");
 
         // Calls that were never made must not lower the cost of a call.
-        var spent = after.Since(before, keptUp ? fires : Math.Max(1, receiver.CountIn(window)));
+        var spent = after.PerFireSince(before, keptUp ? fires : Math.Max(1, receiver.CountArrivalsIn(window)));
         report.Add($"{caller.Name}: calls missing", arrivals.Missing, exactly: 0);
         report.Add($"{caller.Name}: calls repeated", arrivals.Repeats, exactly: 0);
         report.Add($"{caller.Name}: lateness p50", arrivals.Percentile(0.5), "ms");
         report.Add($"{caller.Name}: lateness p99", arrivals.Percentile(0.99), "ms");
         report.Add($"{caller.Name}: CPU per fire, store included", spent.CpuSeconds * 1000, "ms");
-        report.Add($"{caller.Name}: written per fire", spent.Written, "B");
+        report.Add($"{caller.Name}: written per fire", spent.BytesWritten, "B");
         report.Add($"{caller.Name}: RSS", resident, "MiB");
-        await caller.QueryAsync(report);
+        await caller.MeasureQueriesAsync(report);
         return keptUp ? new CallCost(spent.CpuSeconds * 1000, arrivals.Percentile(0.99)) : null;
     }
 }

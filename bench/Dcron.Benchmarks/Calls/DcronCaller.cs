@@ -7,9 +7,9 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public string Name => $"Dcron on {kind}";
 
-    public int ProcessId => node.RunningId;
+    public int ProcessId => node.RunningProcessId;
 
-    public Spent Spent => Spent.By(ProcessId) + store!.Spent;
+    public Spent Usage => Spent.ForProcess(ProcessId) + store!.Usage;
 
     /// <summary>Starts the node without jobs.</summary>
     public static async Task SetUpAsync(NodeUnderTest node, IReadOnlyList<string> storeSettings, string receiverUrl)
@@ -20,35 +20,35 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
         await node.UntilAsync("the token is accepted", TimeSpan.FromMinutes(1), async () => (await node.Http.GetAsync("metrics")).IsSuccessStatusCode);
     }
 
-    public static IEnumerable<(string Name, string Document)> JobsOf(Workload work, string receiverUrl) => work.Numbers.Select(job => (
+    public static IEnumerable<(string Name, string Document)> CreateJobDocuments(Workload work, string receiverUrl) => work.JobNumbers.Select(job => (
         Workload.JobName(job),
         $$"""
         {"schedule": "{{work.CronSeconds(job)}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
-         "overlap": "skip", "history": {"keep": {{work.KeepOf(job)}} },
-         "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
+         "overlap": "skip", "history": {"keep": {{work.GetHistoryKeep(job)}} },
+         "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.GetUrlPath(job)}}"} }
         """.ReplaceLineEndings("")));
 
     public async Task<bool> StartAsync(Workload work, string receiverUrl)
     {
         store = await StoreUnderTest.StartAsync(kind);
         await SetUpAsync(node, store.Settings, receiverUrl);
-        await Jobs.ApplyAsync(node, JobsOf(work, receiverUrl));
+        await Jobs.ApplyAsync(node, CreateJobDocuments(work, receiverUrl));
         return true;
     }
 
     public async Task ObserveAsync(Window window, long fires, Report report)
     {
         var before = await Metrics.ReadAsync(node);
-        await window.EndsAsync();
+        await window.WaitForEndAsync();
         var after = await Metrics.ReadAsync(node);
         report.Add($"{Name}: allocated per fire", after.RateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") * window.Seconds / fires, "B");
         report.Add($"{Name}: garbage collection pauses", after.RateSince(before, "dotnet_gc_pause_time_seconds_total") * 100, "%");
     }
 
-    public async Task QueryAsync(Report report)
+    public async Task MeasureQueriesAsync(Report report)
     {
         // A low count shows that history trimming has kept up.
-        report.Add($"{Name}: runs of one job left in the history", (await History.StartsAsync(node, Workload.JobName(0))).Count(start => start.Length > 0));
+        report.Add($"{Name}: runs of one job left in the history", (await History.GetStartTimesAsync(node, Workload.JobName(0))).Count(start => start.Length > 0));
         var now = TimeProvider.System.GetUtcNow();
         (string View, string Path)[] views =
         [

@@ -15,13 +15,13 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        var quartz = await MeasurePeerAsync("Quartz in memory", () => Task.FromResult(PeerProcess.DotNet("quartz-calls", durable: false)));
-        var graphile = await MeasurePeerAsync("Graphile Worker", PeerProcess.GraphileAsync);
+        var quartz = await MeasurePeerAsync("Quartz in memory", () => Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: false)));
+        var graphile = await MeasurePeerAsync("Graphile Worker", PeerProcess.CreateGraphileAsync);
         if (stores.Contains(Store.PostgreSQL))
-            await MeasurePeerAsync("Quartz on PostgreSQL", () => Task.FromResult(PeerProcess.DotNet("quartz-calls", durable: true)));
+            await MeasurePeerAsync("Quartz on PostgreSQL", () => Task.FromResult(PeerProcess.CreateDotNet("quartz-calls", durable: true)));
         foreach (var store in stores)
         {
-            await using var own = node.Another();
+            await using var own = node.CreateSibling();
             if (await CallCost.MeasureAsync(new DcronCaller(own, store), work, timing, report) is not { } dcron) continue;
             if (quartz is not null)
             {
@@ -41,7 +41,7 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
             }
             catch (Exception e) when (e is BenchException or IOException)
             {
-                report.Note($"{name} FAILED: {e.Message}");
+                report.AddNote($"{name} FAILED: {e.Message}");
                 report.Failure ??= $"{name}: {e.Message}";
                 return null;
             }

@@ -4,22 +4,22 @@ namespace Dcron.Benchmarks;
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
     /// <summary>Three periods, plus startup time.</summary>
-    public static TimeSpan LoadWithin(Workload work) => TimeSpan.FromSeconds((3 * work.Period) + 20);
+    public static TimeSpan GetLoadTimeout(Workload work) => TimeSpan.FromSeconds((3 * work.Period) + 20);
 
     public string Name => name;
 
     public int ProcessId => peer.ProcessId;
 
-    public Spent Spent => Spent.By(ProcessId) + peer.ByServer;
+    public Spent Usage => Spent.ForProcess(ProcessId) + peer.ServerUsage;
 
     public async Task<bool> StartAsync(Workload work, string receiverUrl)
     {
         var file = Path.GetTempFileName();
         try
         {
-            await File.WriteAllLinesAsync(file, work.Numbers.Select(job => $"{work.SecondOf(job)} {receiverUrl}{Workload.PathOf(job)}"));
+            await File.WriteAllLinesAsync(file, work.JobNumbers.Select(job => $"{work.GetDueSecond(job)} {receiverUrl}{Workload.GetUrlPath(job)}"));
             await peer.StartAsync();
-            return await peer.TryAskAsync($"calls {work.Period} {file}", LoadWithin(work)) is not null;
+            return await peer.TryAskAsync($"calls {work.Period} {file}", GetLoadTimeout(work)) is not null;
         }
         finally
         {
@@ -27,9 +27,9 @@ internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
         }
     }
 
-    public Task ObserveAsync(Window window, long fires, Report report) => window.EndsAsync();
+    public Task ObserveAsync(Window window, long fires, Report report) => window.WaitForEndAsync();
 
-    public Task QueryAsync(Report report) => Task.CompletedTask;
+    public Task MeasureQueriesAsync(Report report) => Task.CompletedTask;
 
     public ValueTask DisposeAsync() => peer.DisposeAsync();
 }

@@ -11,27 +11,27 @@ internal sealed class Receiver : IAsyncDisposable
         {"status":"accepted","id":"$request_id","queue":"default","position":17,"estimate":"PT2S","links":{"self":"/tasks/17"}}
         """;
 
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(30), Step = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30), PollInterval = TimeSpan.FromMilliseconds(100);
 
     // Longer than nginx's log flush interval.
-    private static readonly TimeSpan LookAgain = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan LogPollInterval = TimeSpan.FromSeconds(2);
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
     private readonly int port = FreePorts.Next();
     private Process? server;
-    private long taken;
+    private long logOffset;
 
     public string Url => $"http://127.0.0.1:{port}";
 
-    private string Log => $"{folder}/arrivals";
+    private string AccessLogPath => $"{directory}/arrivals";
 
     private string Configuration => $$"""
-        daemon off; master_process off; pid {{folder}}/pid; worker_rlimit_nofile 20000;
+        daemon off; master_process off; pid {{directory}}/pid; worker_rlimit_nofile 20000;
         events { worker_connections 10000; }
         http {
-          client_body_temp_path {{folder}}; proxy_temp_path {{folder}}; fastcgi_temp_path {{folder}}; uwsgi_temp_path {{folder}}; scgi_temp_path {{folder}};
+          client_body_temp_path {{directory}}; proxy_temp_path {{directory}}; fastcgi_temp_path {{directory}}; uwsgi_temp_path {{directory}}; scgi_temp_path {{directory}};
           log_format arrival '$msec $uri';
-          access_log {{Log}} arrival buffer=256k flush=1s;
+          access_log {{AccessLogPath}} arrival buffer=256k flush=1s;
           default_type application/json;
           server {
             listen 127.0.0.1:{{port}} backlog=4096;
@@ -47,41 +47,41 @@ internal sealed class Receiver : IAsyncDisposable
     {
         var program = $"{Environment.GetEnvironmentVariable("PATH")}:/usr/sbin".Split(':').Select(path => Path.Combine(path, "nginx"))
             .FirstOrDefault(File.Exists) ?? throw new BenchException("nginx is not installed; run ./build.sh deps");
-        await File.WriteAllTextAsync($"{folder}/nginx.conf", Configuration);
-        server = Process.Start(new ProcessStartInfo(program, ["-c", $"{folder}/nginx.conf", "-e", $"{folder}/errors"]) { UseShellExecute = false })!;
+        await File.WriteAllTextAsync($"{directory}/nginx.conf", Configuration);
+        server = Process.Start(new ProcessStartInfo(program, ["-c", $"{directory}/nginx.conf", "-e", $"{directory}/errors"]) { UseShellExecute = false })!;
 
         // nginx writes its PID file once it is listening.
-        for (var since = TimeProvider.System.GetTimestamp(); !File.Exists($"{folder}/pid"); await Task.Delay(Step, TimeProvider.System))
+        for (var since = TimeProvider.System.GetTimestamp(); !File.Exists($"{directory}/pid"); await Task.Delay(PollInterval, TimeProvider.System))
         {
-            if (server.HasExited || TimeProvider.System.GetElapsedTime(since) > StartWithin)
-                throw new BenchException($"nginx did not start: {await File.ReadAllTextAsync($"{folder}/errors")}");
+            if (server.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout)
+                throw new BenchException($"nginx did not start: {await File.ReadAllTextAsync($"{directory}/errors")}");
         }
     }
 
     /// <summary>Waits until all calls due in the window have arrived, or until calls stop arriving.</summary>
-    public async Task<Arrivals> ReadAsync(Workload work, Window window)
+    public async Task<Arrivals> WaitForArrivalsAsync(Workload work, Window window)
     {
-        var (expected, arrivals) = (work.CountIn(window), new Arrivals([], 0, 0));
-        for (var before = -1; arrivals.Lateness.Count < expected && arrivals.Lateness.Count > before; arrivals = Read(work, window))
+        var (expected, arrivals) = (work.CountDueTimesIn(window), new Arrivals([], 0, 0));
+        for (var before = -1; arrivals.Lateness.Count < expected && arrivals.Lateness.Count > before; arrivals = ReadArrivals(work, window))
         {
             before = arrivals.Lateness.Count;
-            await Task.Delay(LookAgain, TimeProvider.System);
+            await Task.Delay(LogPollInterval, TimeProvider.System);
         }
 
         return arrivals;
     }
 
     /// <summary>Counts the calls that arrived during the window, regardless of their due times.</summary>
-    public int CountIn(Window window) => Parse(File.ReadLines(Log)).Count(call => call.Millis >= window.From * 1000 && call.Millis < window.To * 1000);
+    public int CountArrivalsIn(Window window) => Parse(File.ReadLines(AccessLogPath)).Count(call => call.Millis >= window.From * 1000 && call.Millis < window.To * 1000);
 
     /// <summary>Returns the arrivals logged since the previous read.</summary>
-    public IEnumerable<Arrival> TakeNew()
+    public IEnumerable<Arrival> ReadNewArrivals()
     {
-        using var file = File.OpenHandle(Log, share: FileShare.ReadWrite);
-        var bytes = new byte[RandomAccess.GetLength(file) - taken];
-        var whole = bytes.AsSpan(0, RandomAccess.Read(file, bytes, taken)).LastIndexOf((byte)'\n') + 1;
-        taken += whole;
-        return Parse(Encoding.ASCII.GetString(bytes, 0, whole).Split('\n'));
+        using var file = File.OpenHandle(AccessLogPath, share: FileShare.ReadWrite);
+        var bytes = new byte[RandomAccess.GetLength(file) - logOffset];
+        var completeLength = bytes.AsSpan(0, RandomAccess.Read(file, bytes, logOffset)).LastIndexOf((byte)'\n') + 1;
+        logOffset += completeLength;
+        return Parse(Encoding.ASCII.GetString(bytes, 0, completeLength).Split('\n'));
     }
 
     public async ValueTask DisposeAsync()
@@ -93,24 +93,24 @@ internal sealed class Receiver : IAsyncDisposable
             server.Dispose();
         }
 
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
     // A call that is a full period late counts as missing, and as a duplicate for the next due time.
-    private Arrivals Read(Workload work, Window window)
+    private Arrivals ReadArrivals(Workload work, Window window)
     {
         var (late, seen, repeats) = (new List<double>(), new HashSet<(int, long)>(), 0);
-        foreach (var call in Parse(File.ReadLines(Log)).Where(call => work.Has(call.Job)))
+        foreach (var call in Parse(File.ReadLines(AccessLogPath)).Where(call => work.ContainsJob(call.Job)))
         {
-            var due = work.DueOf(call.Job, call.Millis / 1000);
+            var due = work.GetLatestDueTime(call.Job, call.Millis / 1000);
             if (due < window.From || due >= window.To) continue;
 
-            if (seen.Add((call.Job, due))) late.Add(work.LatenessOf(call));
+            if (seen.Add((call.Job, due))) late.Add(work.GetLateness(call));
             else repeats++;
         }
 
         late.Sort();
-        return new Arrivals(late, repeats, work.CountIn(window) - late.Count);
+        return new Arrivals(late, repeats, work.CountDueTimesIn(window) - late.Count);
     }
 
     private static IEnumerable<Arrival> Parse(IEnumerable<string> lines)

@@ -26,8 +26,8 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
     private Workload[] Workloads =>
     [
         new("spread", isShort ? 10 : 30_000, Interval, IsBurst: false) { Keep = 2 },
-        new("burst", isShort ? 10 : 5000, Interval, IsBurst: true) { First = 100_000, Keep = 2 },
-        new("aged", isShort ? 5 : 200, Period: 1, IsBurst: false) { First = 200_000, Keep = 150 },
+        new("burst", isShort ? 10 : 5000, Interval, IsBurst: true) { FirstJobNumber = 100_000, Keep = 2 },
+        new("aged", isShort ? 5 : 200, Period: 1, IsBurst: false) { FirstJobNumber = 200_000, Keep = 150 },
     ];
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
@@ -39,25 +39,25 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         await receiver.StartAsync();
         await DcronCaller.SetUpAsync(node, storeSettings: [], receiver.Url);
         var shells = Enumerable.Range(0, ShellJobs).Select(job => ($"shell-{job}", ShellJob));
-        await Jobs.ApplyAsync(node, workloads.SelectMany(work => DcronCaller.JobsOf(work, receiver.Url)).Concat(shells));
+        await Jobs.ApplyAsync(node, workloads.SelectMany(work => DcronCaller.CreateJobDocuments(work, receiver.Url)).Concat(shells));
 
         var window = timing.NextWindow();
-        await window.BeginsAsync();
+        await window.WaitForStartAsync();
         var before = await Metrics.ReadAsync(node);
         var samples = await SampleAsync(node, receiver, workloads, window, report);
         var third = samples.Count / 3;
         foreach (var gauge in Gauges)
         {
-            var (middle, last) = (gauge.MedianOf(samples[^(2 * third)..^third]), gauge.MedianOf(samples[^third..]));
+            var (middle, last) = (gauge.GetMedian(samples[^(2 * third)..^third]), gauge.GetMedian(samples[^third..]));
             report.Add($"{gauge.Name}: median of the middle third", middle, gauge.Unit);
             report.Add($"{gauge.Name} levels off: median of the last third", last, gauge.Unit, below: (middle * (1 + gauge.Growth)) + gauge.Noise);
         }
 
-        await window.EndsAsync();
+        await window.WaitForEndAsync();
         long missing = 0;
         foreach (var work in workloads)
         {
-            var arrivals = await receiver.ReadAsync(work, window);
+            var arrivals = await receiver.WaitForArrivalsAsync(work, window);
             report.Add($"{work.Name}: calls missing", arrivals.Missing);
             report.Add($"{work.Name}: calls repeated", arrivals.Repeats, exactly: 0);
             missing += arrivals.Missing;
@@ -68,23 +68,23 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         report.Add("executions recorded as skipped", skipped);
         report.Add("calls missing without such a record", Math.Max(0, missing - skipped), exactly: 0);
 
-        report.Add("shell: runs of one job left in the history", (await History.StartsAsync(node, "shell-0")).Count(start => start.Length > 0), atLeast: 1);
+        report.Add("shell: runs of one job left in the history", (await History.GetStartTimesAsync(node, "shell-0")).Count(start => start.Length > 0), atLeast: 1);
     }
 
     private async Task<List<Sample>> SampleAsync(NodeUnderTest node, Receiver receiver, Workload[] workloads, Window window, Report report)
     {
         List<Sample> samples = [];
-        report.Note("  second  memory MiB  descriptors  data MiB    calls  lateness p50 ms   p99 ms");
+        report.AddNote("  second  memory MiB  descriptors  data MiB    calls  lateness p50 ms   p99 ms");
         for (var second = Interval; second <= window.Seconds; second += Interval)
         {
-            await (window with { Seconds = second }).EndsAsync();
-            var (memory, descriptors, disk) = (Measures.ResidentMiB(node.RunningId), Measures.OpenFiles(node.RunningId), node.DataMiB);
-            var late = receiver.TakeNew().Where(call => call.Millis >= window.From * 1000)
-                .Select(call => (double)Array.Find(workloads, work => work.Has(call.Job))!.LatenessOf(call));
+            await (window with { Seconds = second }).WaitForEndAsync();
+            var (memory, descriptors, disk) = (Measures.ResidentMiB(node.RunningProcessId), Measures.CountOpenFiles(node.RunningProcessId), node.DataMiB);
+            var late = receiver.ReadNewArrivals().Where(call => call.Millis >= window.From * 1000)
+                .Select(call => (double)Array.Find(workloads, work => work.ContainsJob(call.Job))!.GetLateness(call));
             var calls = new Arrivals([.. late.Order()], Repeats: 0, Missing: 0);
             var (p50, p99) = (calls.Percentile(0.5), calls.Percentile(0.99));
             samples.Add(new Sample(memory, descriptors, disk, p99));
-            report.Note(string.Create(
+            report.AddNote(string.Create(
                 CultureInfo.InvariantCulture, $"{second,8}{memory,12:0}{descriptors,13}{disk,10:0.0}{calls.Lateness.Count,9}{p50,17:0}{p99,9:0}"));
         }
 
@@ -95,6 +95,6 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
 
     private sealed record Gauge(string Name, string Unit, Func<Sample, double> Read, double Growth, double Noise)
     {
-        public double MedianOf(IEnumerable<Sample> samples) => Measures.Percentile([.. samples.Select(Read).Order()], 0.5);
+        public double GetMedian(IEnumerable<Sample> samples) => Measures.Percentile([.. samples.Select(Read).Order()], 0.5);
     }
 }

@@ -8,36 +8,36 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     private const int DefaultKeep = 1000;
 
     /// <summary>The number of the first job, so that several workloads can share a node.</summary>
-    public int First { get; init; }
+    public int FirstJobNumber { get; init; }
 
     /// <summary>The <c>history.keep</c> of every job whose number is a multiple of <see cref="KeepEvery"/>. The others have the default.</summary>
     public int Keep { get; init; } = DefaultKeep;
 
     public int KeepEvery { get; init; } = 1;
 
-    public IEnumerable<int> Numbers => Enumerable.Range(First, Jobs);
+    public IEnumerable<int> JobNumbers => Enumerable.Range(FirstJobNumber, Jobs);
 
-    public bool Has(int job) => job >= First && job < First + Jobs;
+    public bool ContainsJob(int job) => job >= FirstJobNumber && job < FirstJobNumber + Jobs;
 
-    public int KeepOf(int job) => job % KeepEvery == 0 ? Keep : DefaultKeep;
+    public int GetHistoryKeep(int job) => job % KeepEvery == 0 ? Keep : DefaultKeep;
 
     public static string JobName(int job) => $"call-{job:000000}";
 
-    public static string PathOf(int job) => $"/{(job % 50 == 49 ? "error" : "ok")}/{job}";
+    public static string GetUrlPath(int job) => $"/{(job % 50 == 49 ? "error" : "ok")}/{job}";
 
     /// <summary>The second of the period in which the job is due.</summary>
-    public int SecondOf(int job) => IsBurst ? 0 : job % Period;
+    public int GetDueSecond(int job) => IsBurst ? 0 : job % Period;
 
     /// <summary>The latest due time of the job at or before this Unix second.</summary>
-    public long DueOf(int job, long second) => second - ((second - SecondOf(job)) % Period);
+    public long GetLatestDueTime(int job, long second) => second - ((second - GetDueSecond(job)) % Period);
 
     /// <summary>In milliseconds. A call does not carry its due time, so one that is a full period late is attributed to the next.</summary>
-    public long LatenessOf(Arrival call) => call.Millis - (DueOf(call.Job, call.Millis / 1000) * 1000);
+    public long GetLateness(Arrival call) => call.Millis - (GetLatestDueTime(call.Job, call.Millis / 1000) * 1000);
 
-    public long CountIn(Window window) => Numbers.Sum(job => (DueOf(job, window.To - 1) - DueOf(job, window.From - 1)) / Period);
+    public long CountDueTimesIn(Window window) => JobNumbers.Sum(job => (GetLatestDueTime(job, window.To - 1) - GetLatestDueTime(job, window.From - 1)) / Period);
 
     /// <summary>The seconds field of a cron expression.</summary>
-    public string CronSeconds(int job) => Period == 60 ? $"{SecondOf(job)}" : $"{SecondOf(job)}/{Period}";
+    public string CronSeconds(int job) => Period == 60 ? $"{GetDueSecond(job)}" : $"{GetDueSecond(job)}/{Period}";
 
     public override string ToString() => $"{Jobs:#,0} HTTP jobs, due {(IsBurst ? "together " : "")}every {Period} s";
 }

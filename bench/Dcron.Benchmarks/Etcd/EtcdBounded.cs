@@ -8,19 +8,19 @@ namespace Dcron.Benchmarks;
 /// <summary>Checks that etcd's database stays bounded. As on a node, several persistence ids save periodic snapshots and delete the events and snapshots before them, while old revisions are compacted.</summary>
 internal sealed class EtcdBounded(long events) : Scenario
 {
-    private const int Ids = 8;
-    private const int Lines = 20;
+    private const int PersistenceIdCount = 8;
+    private const int SampleCount = 20;
 
     // Revisions that etcd compacts per 100 ms. Its default of 1,000 is below this write rate, which alone would make the database grow.
-    private const int CompactedAtOnce = 20_000;
+    private const int CompactionBatchLimit = 20_000;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(2);
+    private static readonly TimeSpan ShutdownTimeout = TimeSpan.FromMinutes(2);
 
-    public override string Title => $"etcd-bounded: {events:#,0} events of 100 bytes under {Ids} ids, with snapshots, deletes and compaction";
+    public override string Title => $"etcd-bounded: {events:#,0} events of 100 bytes under {PersistenceIdCount} ids, with snapshots, deletes and compaction";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await using var etcd = await EtcdProcess.StartAsync("--experimental-compaction-batch-limit", $"{CompactedAtOnce}");
+        await using var etcd = await EtcdProcess.StartAsync("--experimental-compaction-batch-limit", $"{CompactionBatchLimit}");
         using var system = ActorSystem.Create("bench", ConfigurationFactory.ParseString(
             $$"""
             akka.loglevel = WARNING
@@ -28,26 +28,26 @@ internal sealed class EtcdBounded(long events) : Scenario
             akka.persistence.snapshot-store.plugin = "akka.persistence.snapshot-store.etcd"
             akka.persistence.etcd { endpoints = ["{{etcd.Endpoint}}"], compaction.interval = 10s }
             """).WithFallback(EtcdPersistence.DefaultConfiguration));
-        var writers = Enumerable.Range(0, Ids).Select(i => system.ActorOf(Props.Create(() => new Writer($"bounded-{i}")))).ToList();
+        var writers = Enumerable.Range(0, PersistenceIdCount).Select(i => system.ActorOf(Props.Create(() => new Writer($"bounded-{i}")))).ToList();
 
         var since = TimeProvider.System.GetTimestamp();
         var sizes = new List<(double Size, double InUse)>();
         Console.WriteLine("       events  seconds  database MiB  in use MiB");
-        for (var line = 1; line <= Lines; line++)
+        for (var line = 1; line <= SampleCount; line++)
         {
-            await Task.WhenAll(writers.Select(w => w.Ask<long>(new Write(events / Lines / Ids), Timeout.InfiniteTimeSpan)));
-            sizes.Add(await etcd.DatabaseMiBAsync());
-            Console.WriteLine($"{events * line / Lines,13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds,9:0}{sizes[^1].Size,14:0.0}{sizes[^1].InUse,12:0.0}");
+            await Task.WhenAll(writers.Select(w => w.Ask<long>(new Write(events / SampleCount / PersistenceIdCount), Timeout.InfiniteTimeSpan)));
+            sizes.Add(await etcd.GetDatabaseSizeAsync());
+            Console.WriteLine($"{events * line / SampleCount,13:#,0}{TimeProvider.System.GetElapsedTime(since).TotalSeconds,9:0}{sizes[^1].Size,14:0.0}{sizes[^1].InUse,12:0.0}");
         }
 
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
         report.Add("events", events);
         report.Add("events per second", events / seconds);
-        report.Add("database after a quarter", sizes[(Lines / 4) - 1].Size, "MiB");
+        report.Add("database after a quarter", sizes[(SampleCount / 4) - 1].Size, "MiB");
         report.Add("database at the end", sizes[^1].Size, "MiB");
         report.Add("database, most in use", sizes.Max(s => s.InUse), "MiB");
         report.Add("RSS of etcd, peak", Measures.PeakResidentMiB(etcd.ProcessId), "MiB");
-        await system.Terminate().WaitAsync(Patience, TimeProvider.System);
+        await system.Terminate().WaitAsync(ShutdownTimeout, TimeProvider.System);
     }
 
     private sealed record Write(long Events);
@@ -55,15 +55,15 @@ internal sealed class EtcdBounded(long events) : Scenario
     /// <summary>Persists the requested number of events in batches, and replies when all are persisted.</summary>
     private sealed class Writer(string id) : UntypedPersistentActor
     {
-        private const int Round = 1_000;
+        private const int BatchSize = 1_000;
         private const int SnapshotAfter = 20_000;
 
         private static readonly byte[] Event = new byte[100];
         private static readonly byte[] State = new byte[200_000];
 
-        private IActorRef asker = ActorRefs.Nobody;
-        private long left;
-        private long saved;
+        private IActorRef replyTo = ActorRefs.Nobody;
+        private long remaining;
+        private long snapshotSequenceNr;
 
         public override string PersistenceId => id;
 
@@ -72,8 +72,8 @@ internal sealed class EtcdBounded(long events) : Scenario
             switch (message)
             {
                 case Write write:
-                    (asker, left) = (Sender, write.Events);
-                    PersistRound();
+                    (replyTo, remaining) = (Sender, write.Events);
+                    PersistNextBatch();
                     break;
                 case SaveSnapshotSuccess success:
                     DeleteMessages(success.Metadata.SequenceNr);
@@ -89,26 +89,26 @@ internal sealed class EtcdBounded(long events) : Scenario
             // Nothing to recover: every run starts with an empty etcd.
         }
 
-        private void PersistRound()
+        private void PersistNextBatch()
         {
-            var round = (int)Math.Min(Round, left);
+            var round = (int)Math.Min(BatchSize, remaining);
             if (round == 0)
             {
-                asker.Tell(LastSequenceNr);
+                replyTo.Tell(LastSequenceNr);
                 return;
             }
 
             for (var i = 0; i < round; i++) PersistAsync(Event, _ => { });
             DeferAsync(round, ended =>
             {
-                left -= ended;
-                if (LastSequenceNr - saved >= SnapshotAfter)
+                remaining -= ended;
+                if (LastSequenceNr - snapshotSequenceNr >= SnapshotAfter)
                 {
-                    saved = LastSequenceNr;
+                    snapshotSequenceNr = LastSequenceNr;
                     SaveSnapshot(State);
                 }
 
-                PersistRound();
+                PersistNextBatch();
             });
         }
     }

@@ -9,10 +9,10 @@ namespace Dcron.Benchmarks;
 /// <summary>Compares the etcd plugin's speed with raw transactions on the same server.</summary>
 internal sealed class EtcdSpeed(int events) : Scenario
 {
-    private const int Ids = 1_000;
-    private const int Sequential = 2_000;
+    private const int PersistenceIdCount = 1_000;
+    private const int SequentialWrites = 2_000;
     private const int SnapshotBytes = 50 * 1024 * 1024;
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(5);
 
     public override string Title => $"etcd: {events:#,0} events of 100 bytes";
 
@@ -29,77 +29,77 @@ internal sealed class EtcdSpeed(int events) : Scenario
             """).WithFallback(EtcdPersistence.DefaultConfiguration));
 
         await raw.PutManyAsync(events / 10, "warm/");
-        await ManyIdsAsync(await StartAsync(system, "warm"), events / 10);
-        await ThroughputAsync(system, raw, report);
-        await LatencyAsync(system, raw, report);
-        await ReplayAsync(system, report);
-        await SnapshotAsync(system, report);
-        await system.Terminate().WaitAsync(Patience, TimeProvider.System);
+        await PersistOnAllWritersAsync(await StartWritersAsync(system, "warm"), events / 10);
+        await MeasureThroughputAsync(system, raw, report);
+        await MeasureLatencyAsync(system, raw, report);
+        await MeasureReplayAsync(system, report);
+        await MeasureSnapshotAsync(system, report);
+        await system.Terminate().WaitAsync(ReplyTimeout, TimeProvider.System);
     }
 
-    private async Task ThroughputAsync(ActorSystem system, BareEtcd raw, Report report)
+    private async Task MeasureThroughputAsync(ActorSystem system, BareEtcd raw, Report report)
     {
-        var bare = events / await SecondsAsync(() => raw.PutManyAsync(events, "bare/"));
+        var bare = events / await MeasureSecondsAsync(() => raw.PutManyAsync(events, "bare/"));
         report.Add("bare: puts in transactions of 100", bare, "/s");
 
-        var writers = await StartAsync(system, "many");
-        var cost = new Cost();
-        var many = events / await SecondsAsync(() => ManyIdsAsync(writers, events));
-        report.Add($"{Ids} ids, one event after the other each", many, "/s", atLeast: 0.6 * bare);
+        var writers = await StartWritersAsync(system, "many");
+        var cost = new EventCostMeter();
+        var many = events / await MeasureSecondsAsync(() => PersistOnAllWritersAsync(writers, events));
+        report.Add($"{PersistenceIdCount} ids, one event after the other each", many, "/s", atLeast: 0.6 * bare);
         report.Add("  of the bare puts", 100 * many / bare, "%", atLeast: 60);
-        cost.Add(report, events);
+        cost.AddToReport(report, events);
 
-        cost = new Cost();
-        var together = events / await SecondsAsync(() => Task.WhenAll(writers.Select(w => w.Ask<int>(new EtcdWriter.Async(events / Ids), Patience))));
-        report.Add($"{Ids} ids, PersistAsync", together, "/s", atLeast: 0.6 * bare);
+        cost = new EventCostMeter();
+        var together = events / await MeasureSecondsAsync(() => Task.WhenAll(writers.Select(w => w.Ask<int>(new EtcdWriter.PersistPipelined(events / PersistenceIdCount), ReplyTimeout))));
+        report.Add($"{PersistenceIdCount} ids, PersistAsync", together, "/s", atLeast: 0.6 * bare);
         report.Add("  of the bare puts", 100 * together / bare, "%", atLeast: 60);
-        cost.Add(report, events);
+        cost.AddToReport(report, events);
 
         var writer = system.ActorOf(Props.Create(() => new EtcdWriter("one")));
-        await writer.Ask<int>(new EtcdWriter.Async(0), Patience);
-        cost = new Cost();
-        var one = events / await SecondsAsync(() => writer.Ask<int>(new EtcdWriter.Async(events), Patience));
+        await writer.Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout);
+        cost = new EventCostMeter();
+        var one = events / await MeasureSecondsAsync(() => writer.Ask<int>(new EtcdWriter.PersistPipelined(events), ReplyTimeout));
         report.Add("one id, PersistAsync", one, "/s", atLeast: 20_000);
-        cost.Add(report, events);
+        cost.AddToReport(report, events);
     }
 
-    private static async Task LatencyAsync(ActorSystem system, BareEtcd raw, Report report)
+    private static async Task MeasureLatencyAsync(ActorSystem system, BareEtcd raw, Report report)
     {
-        var put = await raw.MillisOfPutsAsync(Sequential);
+        var put = await raw.MeasurePutLatenciesAsync(SequentialWrites);
         var writer = system.ActorOf(Props.Create(() => new EtcdWriter("sequential")));
-        var persist = await writer.Ask<double[]>(new EtcdWriter.Timed(Sequential), Patience);
+        var persist = await writer.Ask<double[]>(new EtcdWriter.PersistSequentially(SequentialWrites), ReplyTimeout);
         Array.Sort(persist);
         report.Add("bare put, median", Measures.Percentile(put, 0.5), "ms");
         report.Add("persist, median", Measures.Percentile(persist, 0.5), "ms", below: Measures.Percentile(put, 0.5) + 1);
         report.Add("persist, 99 of 100", Measures.Percentile(persist, 0.99), "ms");
     }
 
-    private async Task ReplayAsync(ActorSystem system, Report report)
+    private async Task MeasureReplayAsync(ActorSystem system, Report report)
     {
-        var seconds = await SecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("one"))).Ask<int>(new EtcdWriter.Async(0), Patience));
+        var seconds = await MeasureSecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("one"))).Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout));
         report.Add("replay", events / seconds, "/s", atLeast: 100_000);
     }
 
-    private static async Task SnapshotAsync(ActorSystem system, Report report)
+    private static async Task MeasureSnapshotAsync(ActorSystem system, Report report)
     {
         var saver = system.ActorOf(Props.Create(() => new EtcdWriter("snapshots")));
-        await saver.Ask<int>(new EtcdWriter.Async(1), Patience);
-        report.Add("snapshot of 50 MB, saved", await SecondsAsync(() => saver.Ask<int>(new EtcdWriter.Save(SnapshotBytes), Patience)), "s", below: 3);
-        report.Add("snapshot of 50 MB, loaded", await SecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("snapshots"))).Ask<int>(new EtcdWriter.Async(0), Patience)), "s", below: 2);
+        await saver.Ask<int>(new EtcdWriter.PersistPipelined(1), ReplyTimeout);
+        report.Add("snapshot of 50 MB, saved", await MeasureSecondsAsync(() => saver.Ask<int>(new EtcdWriter.WriteSnapshot(SnapshotBytes), ReplyTimeout)), "s", below: 3);
+        report.Add("snapshot of 50 MB, loaded", await MeasureSecondsAsync(() => system.ActorOf(Props.Create(() => new EtcdWriter("snapshots"))).Ask<int>(new EtcdWriter.PersistPipelined(0), ReplyTimeout)), "s", below: 2);
     }
 
     /// <summary>Starts one writer per persistence id, and waits until all have recovered.</summary>
-    private static async Task<IReadOnlyList<IActorRef>> StartAsync(ActorSystem system, string name)
+    private static async Task<IReadOnlyList<IActorRef>> StartWritersAsync(ActorSystem system, string name)
     {
-        var writers = Enumerable.Range(0, Ids).Select(i => system.ActorOf(Props.Create(() => new EtcdWriter($"{name}-{i}")))).ToList();
-        await Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.Timed(0), Patience)));
+        var writers = Enumerable.Range(0, PersistenceIdCount).Select(i => system.ActorOf(Props.Create(() => new EtcdWriter($"{name}-{i}")))).ToList();
+        await Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.PersistSequentially(0), ReplyTimeout)));
         return writers;
     }
 
-    private static Task ManyIdsAsync(IReadOnlyList<IActorRef> writers, int events) =>
-        Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.Timed(events / Ids), Patience)));
+    private static Task PersistOnAllWritersAsync(IReadOnlyList<IActorRef> writers, int events) =>
+        Task.WhenAll(writers.Select(w => w.Ask<double[]>(new EtcdWriter.PersistSequentially(events / PersistenceIdCount), ReplyTimeout)));
 
-    private static async Task<double> SecondsAsync(Func<Task> work)
+    private static async Task<double> MeasureSecondsAsync(Func<Task> work)
     {
         var since = TimeProvider.System.GetTimestamp();
         await work();
@@ -107,7 +107,7 @@ internal sealed class EtcdSpeed(int events) : Scenario
     }
 
     /// <summary>Measures this process's transactions, allocations and CPU per event, including actor overhead.</summary>
-    private sealed class Cost
+    private sealed class EventCostMeter
     {
         private readonly long allocated = GC.GetTotalAllocatedBytes(precise: true);
         private readonly double cpu = Measures.CpuSeconds(Environment.ProcessId);
@@ -115,7 +115,7 @@ internal sealed class EtcdSpeed(int events) : Scenario
         private long transactions;
         private long committed;
 
-        public Cost()
+        public EventCostMeter()
         {
             listener.InstrumentPublished = (instrument, l) =>
             {
@@ -129,7 +129,7 @@ internal sealed class EtcdSpeed(int events) : Scenario
             listener.Start();
         }
 
-        public void Add(Report report, int events)
+        public void AddToReport(Report report, int events)
         {
             listener.Dispose();
             report.Add("  events a transaction", committed / (double)Math.Max(1, transactions));

@@ -8,7 +8,7 @@ internal sealed class EtcdWriter : UntypedPersistentActor
 {
     private static readonly byte[] Event = new byte[100];
 
-    private IActorRef asker = ActorRefs.Nobody;
+    private IActorRef replyTo = ActorRefs.Nobody;
     private double[] millis = [];
     private int done;
     private long since;
@@ -25,21 +25,21 @@ internal sealed class EtcdWriter : UntypedPersistentActor
     {
         switch (message)
         {
-            case Timed timed:
-                (asker, millis, done) = (Sender, new double[timed.Events], 0);
+            case PersistSequentially timed:
+                (replyTo, millis, done) = (Sender, new double[timed.Events], 0);
                 PersistNext();
                 break;
-            case Async some:
-                asker = Sender;
+            case PersistPipelined some:
+                replyTo = Sender;
                 for (var i = 0; i < some.Events; i++) PersistAsync(Event, _ => { });
-                DeferAsync(some, ended => asker.Tell(ended.Events));
+                DeferAsync(some, ended => replyTo.Tell(ended.Events));
                 break;
-            case Save save:
-                asker = Sender;
+            case WriteSnapshot save:
+                replyTo = Sender;
                 SaveSnapshot(new byte[save.Bytes]);
                 break;
             case SaveSnapshotSuccess:
-                asker.Tell(0);
+                replyTo.Tell(0);
                 break;
             case SaveSnapshotFailure failure:
                 Fail(failure.Cause);
@@ -54,13 +54,13 @@ internal sealed class EtcdWriter : UntypedPersistentActor
 
     protected override void OnPersistFailure(Exception cause, object @event, long sequenceNr) => Fail(cause);
 
-    private void Fail(Exception cause) => asker.Tell(new Status.Failure(new BenchException(cause.Message)));
+    private void Fail(Exception cause) => replyTo.Tell(new Status.Failure(new BenchException(cause.Message)));
 
     private void PersistNext()
     {
         if (done == millis.Length)
         {
-            asker.Tell(millis);
+            replyTo.Tell(millis);
             return;
         }
 
@@ -73,11 +73,11 @@ internal sealed class EtcdWriter : UntypedPersistentActor
     }
 
     /// <summary>Persists the events with <c>PersistAsync</c>, without waiting between them.</summary>
-    internal sealed record Async(int Events);
+    internal sealed record PersistPipelined(int Events);
 
     /// <summary>Persists the events one at a time. The reply has each latency in milliseconds.</summary>
-    internal sealed record Timed(int Events);
+    internal sealed record PersistSequentially(int Events);
 
     /// <summary>Saves a snapshot of the given size.</summary>
-    internal sealed record Save(int Bytes);
+    internal sealed record WriteSnapshot(int Bytes);
 }

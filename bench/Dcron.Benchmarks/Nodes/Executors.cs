@@ -4,7 +4,7 @@ namespace Dcron.Benchmarks;
 internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenario
 {
     /// <summary>Starting more executors at once would starve the scheduler nodes of CPU.</summary>
-    private const int Together = 6;
+    private const int StartBatchSize = 6;
 
     private readonly List<NodeUnderTest> started = [];
 
@@ -18,7 +18,7 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
             await schedulers.StartAsync();
             foreach (var count in counts)
             {
-                foreach (var some in Enumerable.Range(started.Count, count - started.Count).Chunk(Together))
+                foreach (var some in Enumerable.Range(started.Count, count - started.Count).Chunk(StartBatchSize))
                 {
                     foreach (var number in some) Start(node, $"p{number % counts[0]}");
                     await schedulers.UntilUpAsync(started.Count);
@@ -28,8 +28,8 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
                 await schedulers.MeasureAsync(report, $"{count} executors", jobs, timing.NextWindow());
             }
 
-            report.Add("an executor: RSS", started.Average(executor => Measures.ResidentMiB(executor.RunningId)), "MiB");
-            report.Add("an executor: of that its own", started.Average(executor => Measures.OwnMiB(executor.RunningId)), "MiB");
+            report.Add("an executor: RSS", started.Average(executor => Measures.ResidentMiB(executor.RunningProcessId)), "MiB");
+            report.Add("an executor: of that its own", started.Average(executor => Measures.PrivateMiB(executor.RunningProcessId)), "MiB");
             // The extra executor joins a pool without jobs, so that only its effect on the others is measured.
             await schedulers.MeasureAsync(report, "one joins and dies", jobs, (timing with { Settle = TimeSpan.Zero }).NextWindow(), async () =>
             {
@@ -47,9 +47,9 @@ internal sealed class Executors(int[] counts, int jobs, Timing timing) : Scenari
 
     private void Start(NodeUnderTest seed, string pool)
     {
-        started.Add(seed.Another());
+        started.Add(seed.CreateSibling());
         // Use an ephemeral port, because an outgoing connection may have taken the preselected one.
-        started[^1].Begin(
+        started[^1].StartWithoutWaiting(
         [
             "akka.cluster.roles=executor", $"dcron.node.name=worker-{started.Count:000}", $"dcron.node.tags.pool={pool}",
             $"akka.cluster.seed-nodes={seed.Address}", "akka.remote.dot-netty.tcp.port=0",

@@ -4,57 +4,57 @@ using System.Text.Json;
 namespace Dcron.Benchmarks;
 
 /// <summary>Three nodes with the scheduler and api roles on one PostgreSQL. The scenario's own node is the youngest, so it survives the failover.</summary>
-internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
+internal sealed class Schedulers(NodeUnderTest apiNode) : IAsyncDisposable
 {
-    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    public static readonly TimeSpan WaitTimeout = TimeSpan.FromMinutes(3);
 
-    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HistoryCatchUpTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly NodeUnderTest second = asked.Another();
+    private readonly NodeUnderTest second = apiNode.CreateSibling();
     private StoreUnderTest? store;
 
     /// <summary>The initial active scheduler.</summary>
-    public NodeUnderTest First { get; } = asked.Another();
+    public NodeUnderTest First { get; } = apiNode.CreateSibling();
 
-    public IReadOnlyList<NodeUnderTest> All => [First, second, asked];
+    public IReadOnlyList<NodeUnderTest> All => [First, second, apiNode];
 
     public async Task StartAsync()
     {
         store = await StoreUnderTest.StartAsync(Store.PostgreSQL);
-        await First.StartAsync(SettingsOf("first"));
-        await second.StartAsync(SettingsOf("second"));
-        await asked.StartAsync(SettingsOf("third"));
+        await First.StartAsync(GetSettings("first"));
+        await second.StartAsync(GetSettings("second"));
+        await apiNode.StartAsync(GetSettings("third"));
 
-        string[] SettingsOf(string name) => [.. store.Settings, "akka.cluster.roles=scheduler,api", "dcron.cluster.alone=off", $"dcron.node.name={name}"];
+        string[] GetSettings(string name) => [.. store.Settings, "akka.cluster.roles=scheduler,api", "dcron.cluster.alone=off", $"dcron.node.name={name}"];
     }
 
     /// <summary>No-op jobs, each due every second on one node of one pool.</summary>
-    public Task ApplyAsync(int jobs, int pools) => Jobs.ApplyAsync(asked, Enumerable.Range(0, jobs).Select(i => (
+    public Task ApplyAsync(int jobs, int pools) => Jobs.ApplyAsync(apiNode, Enumerable.Range(0, jobs).Select(i => (
         $"bench-{i:000000}", $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.Noop(Jobs.EachSecond)[1..]}}""")));
 
-    public Task UntilUpAsync(int executors) => asked.UntilAsync($"{executors} executors are up", Patience, async () => await CountUpAsync() == executors);
+    public Task UntilUpAsync(int executors) => apiNode.UntilAsync($"{executors} executors are up", WaitTimeout, async () => await CountUpAsync() == executors);
 
-    public async Task<int> CountUpAsync() => (await asked.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
+    public async Task<int> CountUpAsync() => (await apiNode.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
         .GetProperty("items").EnumerateArray().Sum(group => group.GetProperty("up").GetInt32());
 
     /// <summary>Reports lateness and the scheduler nodes' CPU use.</summary>
     /// <param name="meanwhile">An action to start at the beginning of the window.</param>
     public async Task MeasureAsync(Report report, string stage, int jobs, Window window, Func<Task>? meanwhile = null)
     {
-        await window.BeginsAsync();
-        var meters = All.Select(node => new CpuMeter(node.RunningId)).ToList();
-        var happening = meanwhile?.Invoke() ?? Task.CompletedTask;
-        await window.EndsAsync();
+        await window.WaitForStartAsync();
+        var meters = All.Select(node => new CpuMeter(node.RunningProcessId)).ToList();
+        var concurrentAction = meanwhile?.Invoke() ?? Task.CompletedTask;
+        await window.WaitForEndAsync();
         var perThousand = meters.ConvertAll(meter => meter.Cores * 1000 / jobs);
-        await happening;
-        await AddRunsAsync(report, stage, jobs, window);
+        await concurrentAction;
+        await ReportRunsAsync(report, stage, jobs, window);
         report.Add($"{stage}: CPU a thousand fires, the scheduler's node", perThousand[0], "s");
         report.Add($"{stage}: the same, all three", perThousand.Sum(), "s");
     }
 
-    public async Task AddRunsAsync(Report report, string stage, int jobs, Window window)
+    public async Task ReportRunsAsync(Report report, string stage, int jobs, Window window)
     {
-        var (runs, _) = await History.AwaitAsync(asked, window, jobs, CatchUpWithin);
+        var (runs, _) = await History.WaitForRunsAsync(apiNode, window, jobs, HistoryCatchUpTimeout);
         report.Add($"{stage}: due times that ran", 100.0 * runs.Count / jobs / window.Seconds, "%", exactly: 100);
         report.Add($"{stage}: late, p50", runs.P50, "ms");
         report.Add($"{stage}: late, p99", runs.P99, "ms");
@@ -62,7 +62,7 @@ internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await asked.KillAsync();
+        await apiNode.KillAsync();
         await second.DisposeAsync();
         await First.DisposeAsync();
         if (store is not null) await store.DisposeAsync();

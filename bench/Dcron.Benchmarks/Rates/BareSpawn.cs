@@ -9,10 +9,10 @@ internal static class BareSpawn
     private const int CloseOnExec = 0x80000;
 
     /// <summary>Counts the shells that complete in the given time, using enough loops to keep every core busy.</summary>
-    public static async Task<long> CountAsync(string command, TimeSpan time, long most)
+    public static async Task<long> CountAsync(string command, TimeSpan time, long maxCount)
     {
-        var arguments = Texts(["/bin/sh", "-c", command]);
-        var environment = Texts(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}"));
+        var arguments = ToNativeStrings(["/bin/sh", "-c", command]);
+        var environment = ToNativeStrings(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}"));
         var (count, since) = (0L, TimeProvider.System.GetTimestamp());
         await Task.WhenAll(Enumerable.Range(0, 2 * Environment.ProcessorCount).Select(_ => Task.Factory.StartNew(Loop, TaskCreationOptions.LongRunning)));
         foreach (var text in arguments.Concat(environment)) Marshal.FreeCoTaskMem(text);
@@ -21,7 +21,7 @@ internal static class BareSpawn
         void Loop()
         {
             do Run(arguments, environment);
-            while (Interlocked.Increment(ref count) < most && TimeProvider.System.GetElapsedTime(since) < time);
+            while (Interlocked.Increment(ref count) < maxCount && TimeProvider.System.GetElapsedTime(since) < time);
         }
     }
 
@@ -41,7 +41,7 @@ internal static class BareSpawn
         if (waitpid(pid, out var status, 0) != pid || status != 0 || taken == 0) throw new BenchException("a shell of the bare loop failed");
     }
 
-    private static nint[] Texts(IEnumerable<string> texts) => [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
+    private static nint[] ToNativeStrings(IEnumerable<string> texts) => [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
 
     private static void Check(int result)
     {

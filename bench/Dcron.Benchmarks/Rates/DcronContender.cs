@@ -4,13 +4,13 @@ namespace Dcron.Benchmarks;
 internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContender
 {
     // The load continues during this wait, so a history that is too slow never catches up.
-    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HistoryCatchUpTimeout = TimeSpan.FromSeconds(10);
 
     private StoreUnderTest? store;
-    private int present;
+    private int jobCount;
 
     /// <summary>From the last measurement: bytes allocated per fire, the GC pause fraction, history lag in seconds and peak RSS.</summary>
-    public (double Allocated, double Paused, double Lag, double PeakMiB) Inside { get; private set; }
+    public (double Allocated, double Paused, double Lag, double PeakMiB) LastNodeStats { get; private set; }
 
     public static string JobName(int number) => $"bench-{number:000000}";
 
@@ -21,25 +21,25 @@ internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContende
         await Metrics.ReadAsync(node);
     }
 
-    public async Task<Load> MeasureAsync(int jobs, Timing timing)
+    public async Task<LoadResult> MeasureAsync(int jobs, Timing timing)
     {
-        await Jobs.ApplyAsync(node, Enumerable.Range(present, jobs - present).Select(i => (JobName(i), Jobs.Noop(Jobs.EachSecond))));
-        present = jobs;
+        await Jobs.ApplyAsync(node, Enumerable.Range(jobCount, jobs - jobCount).Select(i => (JobName(i), Jobs.Noop(Jobs.EachSecond))));
+        jobCount = jobs;
         await node.UntilAsync("the last job has run", TimeSpan.FromMinutes(2), async () =>
-            (await History.StartsAsync(node, JobName(jobs - 1))).Any(s => s.Length > 0));
+            (await History.GetStartTimesAsync(node, JobName(jobs - 1))).Any(s => s.Length > 0));
         var (window, fires) = (timing.NextWindow(), jobs * (long)timing.Seconds);
 
-        await window.BeginsAsync();
-        var (own, server, before) = (Spent.By(node.RunningId), store!.Spent, await Metrics.ReadAsync(node));
-        await window.EndsAsync();
-        (own, server) = (Spent.By(node.RunningId).Since(own, fires), store.Spent.Since(server, fires));
-        var (resident, peak, after) = (Measures.ResidentMiB(node.RunningId), Measures.PeakResidentMiB(node.RunningId), await Metrics.ReadAsync(node));
+        await window.WaitForStartAsync();
+        var (own, server, before) = (Spent.ForProcess(node.RunningProcessId), store!.Usage, await Metrics.ReadAsync(node));
+        await window.WaitForEndAsync();
+        (own, server) = (Spent.ForProcess(node.RunningProcessId).PerFireSince(own, fires), store.Usage.PerFireSince(server, fires));
+        var (resident, peak, after) = (Measures.ResidentMiB(node.RunningProcessId), Measures.PeakResidentMiB(node.RunningProcessId), await Metrics.ReadAsync(node));
 
-        var (runs, lag) = await History.AwaitAsync(node, window, jobs, CatchUpWithin);
-        Inside = (
+        var (runs, lag) = await History.WaitForRunsAsync(node, window, jobs, HistoryCatchUpTimeout);
+        LastNodeStats = (
             after.RateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") / jobs, after.RateSince(before, "dotnet_gc_pause_time_seconds_total"),
             runs.Count == fires ? lag : double.PositiveInfinity, peak);
-        return new Load(runs, runs.Count == fires && runs.P99 < Load.InTimeMillis, own, server, resident);
+        return new LoadResult(runs, runs.Count == fires && runs.P99 < LoadResult.MaxLatenessMillis, own, server, resident);
     }
 
     public async ValueTask DisposeAsync()

@@ -4,9 +4,9 @@ namespace Dcron.Benchmarks;
 internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
 {
     // The rate at which the cost targets apply. At lower rates, the node's fixed overhead dominates.
-    public const int Yardstick = 10_000;
+    public const int ReferenceRate = 10_000;
 
-    private const int Sample = 20;
+    private const int SampleSize = 20;
 
     public override string Title => $"fires: {jobs:#,0} jobs due every second on {store}, measured for {timing.Seconds} s";
 
@@ -16,22 +16,22 @@ internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
         await dcron.StartAsync();
         var load = await dcron.MeasureAsync(jobs, timing);
         report.Add("due times that ran and are in the history", load.Runs.Count, exactly: jobs * (long)timing.Seconds);
-        report.Add("until the history had all of it", dcron.Inside.Lag, "s");
+        report.Add("until the history had all of it", dcron.LastNodeStats.Lag, "s");
         report.Add("lateness p50", load.Runs.P50, "ms");
-        report.Add("lateness p99", load.Runs.P99, "ms", below: jobs switch { <= 1000 => 2, <= 10_000 => 5, <= 20_000 => 10, _ => Load.InTimeMillis });
+        report.Add("lateness p99", load.Runs.P99, "ms", below: jobs switch { <= 1000 => 2, <= 10_000 => 5, <= 20_000 => 10, _ => LoadResult.MaxLatenessMillis });
         report.Add("lateness max", load.Runs.Worst, "ms");
-        report.Add("CPU per thousand fires", load.Own.CpuSeconds * 1000, "s", Target(0.015));
-        if (store != Store.SQLite) report.Add("the same of the store's server", load.Server.CpuSeconds * 1000, "s");
-        report.Add("allocated a fire", dcron.Inside.Allocated, "B", Target(2000));
-        report.Add("time in the collector's pauses", dcron.Inside.Paused * 100, "%", below: 1);
-        report.Add("written to disk a fire", load.Own.Written + load.Server.Written, "B", Target(500));
-        report.Add("RSS at the end", load.ResidentMiB, "MiB", Target(400));
-        report.Add("RSS, peak", dcron.Inside.PeakMiB, "MiB");
+        report.Add("CPU per thousand fires", load.ProcessUsage.CpuSeconds * 1000, "s", TargetAtReferenceRate(0.015));
+        if (store != Store.SQLite) report.Add("the same of the store's server", load.ServerUsage.CpuSeconds * 1000, "s");
+        report.Add("allocated a fire", dcron.LastNodeStats.Allocated, "B", TargetAtReferenceRate(2000));
+        report.Add("time in the collector's pauses", dcron.LastNodeStats.Paused * 100, "%", below: 1);
+        report.Add("written to disk a fire", load.ProcessUsage.BytesWritten + load.ServerUsage.BytesWritten, "B", TargetAtReferenceRate(500));
+        report.Add("RSS at the end", load.ResidentMiB, "MiB", TargetAtReferenceRate(400));
+        report.Add("RSS, peak", dcron.LastNodeStats.PeakMiB, "MiB");
 
         var doubled = 0;
-        for (var i = 0; i < Sample; i++) doubled += (await History.StartsAsync(node, DcronContender.JobName(i * jobs / Sample))).Count(s => s.Length > 1);
-        report.Add($"run twice, of {Sample} of the jobs", doubled, exactly: 0);
+        for (var i = 0; i < SampleSize; i++) doubled += (await History.GetStartTimesAsync(node, DcronContender.JobName(i * jobs / SampleSize))).Count(s => s.Length > 1);
+        report.Add($"run twice, of {SampleSize} of the jobs", doubled, exactly: 0);
     }
 
-    private double? Target(double below) => jobs == Yardstick ? below : null;
+    private double? TargetAtReferenceRate(double below) => jobs == ReferenceRate ? below : null;
 }

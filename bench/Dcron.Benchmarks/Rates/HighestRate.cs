@@ -8,7 +8,7 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
     public override string Title => $"rate: the highest on {store}, {timing.Seconds} s at each step";
 
     /// <summary>Returns the highest step that the scheduler sustained, or 0 if it failed the first.</summary>
-    public static async Task<int> ClimbAsync(IContender contender, string name, int[] steps, Timing timing, Report report, double? target = null)
+    public static async Task<int> FindHighestRateAsync(IContender contender, string name, int[] steps, Timing timing, Report report, double? target = null)
     {
         await contender.StartAsync();
         var highest = 0;
@@ -16,7 +16,7 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
         {
             try
             {
-                if (!(await StepAsync(contender, name, jobs, timing, report)).Kept) break;
+                if (!(await MeasureStepAsync(contender, name, jobs, timing, report)).KeptUp) break;
                 highest = jobs;
             }
             catch (HttpRequestException busy) when (highest > 0 && busy.StatusCode is { } status)
@@ -30,7 +30,7 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
         return highest;
     }
 
-    public static async Task<Load> StepAsync(IContender contender, string name, int jobs, Timing timing, Report report)
+    public static async Task<LoadResult> MeasureStepAsync(IContender contender, string name, int jobs, Timing timing, Report report)
     {
         var (load, at) = (await contender.MeasureAsync(jobs, timing), $"{name} at {jobs:#,0}/s");
         report.Add($"{at}: due times missing", (jobs * (long)timing.Seconds) - load.Runs.Count);
@@ -43,6 +43,6 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await using var dcron = new DcronContender(node, store);
-        await ClimbAsync(dcron, "Dcron", steps, timing, report, target: 50_000);
+        await FindHighestRateAsync(dcron, "Dcron", steps, timing, report, target: 50_000);
     }
 }

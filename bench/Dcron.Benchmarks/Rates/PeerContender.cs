@@ -6,32 +6,32 @@ namespace Dcron.Benchmarks;
 internal sealed class PeerContender(string name, bool durable) : IContender
 {
     // Peers do not arm attempts ahead, so after JIT warm-up a new step needs little time to settle.
-    private static readonly TimeSpan WhenWarm = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan WarmSettleTime = TimeSpan.FromSeconds(3);
 
-    private readonly PeerProcess peer = PeerProcess.DotNet(name, durable);
+    private readonly PeerProcess peer = PeerProcess.CreateDotNet(name, durable);
     private bool isWarm;
 
     public Task StartAsync() => peer.StartAsync();
 
-    public async Task<Load> MeasureAsync(int jobs, Timing timing)
+    public async Task<LoadResult> MeasureAsync(int jobs, Timing timing)
     {
         await peer.AskAsync($"jobs {jobs}");
-        var window = (isWarm && timing.Settle > WhenWarm ? timing with { Settle = WhenWarm } : timing).NextWindow();
+        var window = (isWarm && timing.Settle > WarmSettleTime ? timing with { Settle = WarmSettleTime } : timing).NextWindow();
         var fires = jobs * (long)timing.Seconds;
         isWarm = true;
 
-        await window.BeginsAsync();
-        var (own, server) = (Spent.By(peer.ProcessId), peer.ByServer);
-        await window.EndsAsync();
-        (own, server) = (Spent.By(peer.ProcessId).Since(own, fires), peer.ByServer.Since(server, fires));
+        await window.WaitForStartAsync();
+        var (own, server) = (Spent.ForProcess(peer.ProcessId), peer.ServerUsage);
+        await window.WaitForEndAsync();
+        (own, server) = (Spent.ForProcess(peer.ProcessId).PerFireSince(own, fires), peer.ServerUsage.PerFireSince(server, fires));
         var resident = Measures.ResidentMiB(peer.ProcessId);
 
-        await Task.Delay(TimeSpan.FromMilliseconds(Load.InTimeMillis), TimeProvider.System);
+        await Task.Delay(TimeSpan.FromMilliseconds(LoadResult.MaxLatenessMillis), TimeProvider.System);
         var late = (await peer.AskAsync($"late {window.From} {window.To}")).Split(' ', StringSplitOptions.RemoveEmptyEntries)
             .Select(millis => double.Parse(millis, CultureInfo.InvariantCulture)).Order().ToList();
-        return new Load(new Runs(late.Count, At(0.5), At(0.99), At(1)), late.Count(ms => ms < Load.InTimeMillis) >= fires * 0.99, own, server, resident);
+        return new LoadResult(new Runs(late.Count, LatenessPercentile(0.5), LatenessPercentile(0.99), LatenessPercentile(1)), late.Count(ms => ms < LoadResult.MaxLatenessMillis) >= fires * 0.99, own, server, resident);
 
-        double At(double part) => late.Count == 0 ? double.PositiveInfinity : Measures.Percentile(late, part);
+        double LatenessPercentile(double part) => late.Count == 0 ? double.PositiveInfinity : Measures.Percentile(late, part);
     }
 
     public ValueTask DisposeAsync() => peer.DisposeAsync();

@@ -11,12 +11,12 @@ internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Sce
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await using var onSqlite = node.Another();
-        var inMemory = await CostAsync(new PeerContender("quartz", durable: false), "Quartz in memory", report);
-        var durable = await CostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
-        var quartz = await RateAsync(new PeerContender("quartz", durable: true), "Quartz on PostgreSQL", QuartzSteps, report);
-        var hangfire = await RateAsync(new PeerContender("hangfire", durable: true), "Hangfire on PostgreSQL", HangfireSteps, report);
-        var dcron = await RateAsync(new DcronContender(node, Store.PostgreSQL), "Dcron on PostgreSQL", dcronSteps, report);
+        await using var onSqlite = node.CreateSibling();
+        var inMemory = await MeasureCpuCostAsync(new PeerContender("quartz", durable: false), "Quartz in memory", report);
+        var durable = await MeasureCpuCostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
+        var quartz = await MeasureHighestRateAsync(new PeerContender("quartz", durable: true), "Quartz on PostgreSQL", QuartzSteps, report);
+        var hangfire = await MeasureHighestRateAsync(new PeerContender("hangfire", durable: true), "Hangfire on PostgreSQL", HangfireSteps, report);
+        var dcron = await MeasureHighestRateAsync(new DcronContender(node, Store.PostgreSQL), "Dcron on PostgreSQL", dcronSteps, report);
 
         report.Add("CPU a fire, Dcron on SQLite to Quartz in memory", durable / inMemory, "x", below: 1);
         AddRatio("Quartz", quartz, target: 50);
@@ -26,16 +26,16 @@ internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Sce
             report.Add($"highest rate on PostgreSQL, Dcron to {peer}", rate > 0 ? dcron / rate : double.NaN, "x", atLeast: target);
     }
 
-    private async Task<double> CostAsync(IContender contender, string name, Report report)
+    private async Task<double> MeasureCpuCostAsync(IContender contender, string name, Report report)
     {
-        await using var ending = contender;
+        await using var owned = contender;
         await contender.StartAsync();
-        return (await HighestRate.StepAsync(contender, name, isShort ? dcronSteps[0] : Fires.Yardstick, timing, report)).CpuPerThousand;
+        return (await HighestRate.MeasureStepAsync(contender, name, isShort ? dcronSteps[0] : Fires.ReferenceRate, timing, report)).CpuPerThousand;
     }
 
-    private async Task<int> RateAsync(IContender contender, string name, int[] steps, Report report)
+    private async Task<int> MeasureHighestRateAsync(IContender contender, string name, int[] steps, Report report)
     {
-        await using var ending = contender;
-        return await HighestRate.ClimbAsync(contender, name, isShort ? dcronSteps : steps, timing, report);
+        await using var owned = contender;
+        return await HighestRate.FindHighestRateAsync(contender, name, isShort ? dcronSteps : steps, timing, report);
     }
 }

@@ -8,10 +8,10 @@ namespace Dcron.Benchmarks;
 /// <summary>An etcd server on loopback, with its data in a temporary directory.</summary>
 internal sealed class EtcdProcess : IAsyncDisposable
 {
-    private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan StartTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-etcd-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-etcd-").FullName;
     private readonly GrpcChannel channel;
     private readonly Process process;
 
@@ -22,7 +22,7 @@ internal sealed class EtcdProcess : IAsyncDisposable
         channel = GrpcChannel.ForAddress(Endpoint);
         string[] arguments =
         [
-            "--name", "bench", "--data-dir", Path.Combine(folder, "data"), "--listen-client-urls", Endpoint, "--advertise-client-urls", Endpoint,
+            "--name", "bench", "--data-dir", Path.Combine(directory, "data"), "--listen-client-urls", Endpoint, "--advertise-client-urls", Endpoint,
             "--listen-peer-urls", peer, "--initial-advertise-peer-urls", peer, "--initial-cluster", $"bench={peer}", .. more,
         ];
         process = Process.Start(new ProcessStartInfo("etcd", arguments) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false })
@@ -53,17 +53,17 @@ internal sealed class EtcdProcess : IAsyncDisposable
         }
 
         var since = TimeProvider.System.GetTimestamp();
-        while (!await etcd.ServesAsync())
+        while (!await etcd.IsReadyAsync())
         {
-            if (etcd.process.HasExited || TimeProvider.System.GetElapsedTime(since) > StartWithin) throw new BenchException("etcd does not serve");
-            await Task.Delay(Step, TimeProvider.System);
+            if (etcd.process.HasExited || TimeProvider.System.GetElapsedTime(since) > StartTimeout) throw new BenchException("etcd does not serve");
+            await Task.Delay(PollInterval, TimeProvider.System);
         }
 
         return etcd;
     }
 
     /// <summary>Returns the total and the used size of the database file, in MiB.</summary>
-    public async Task<(double Size, double InUse)> DatabaseMiBAsync()
+    public async Task<(double Size, double InUse)> GetDatabaseSizeAsync()
     {
         var status = await new Maintenance.MaintenanceClient(channel).StatusAsync(new StatusRequest());
         return (status.DbSize / 1048576.0, status.DbSizeInUse / 1048576.0);
@@ -75,10 +75,10 @@ internal sealed class EtcdProcess : IAsyncDisposable
         if (!process.HasExited) process.Kill();
         await process.WaitForExitAsync();
         process.Dispose();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
-    private async Task<bool> ServesAsync()
+    private async Task<bool> IsReadyAsync()
     {
         try
         {

@@ -6,9 +6,9 @@ namespace Dcron.Benchmarks;
 /// <summary>A PostgreSQL server on loopback, with its data in a temporary directory. Every commit is flushed to disk.</summary>
 internal sealed class PostgresProcess : IAsyncDisposable
 {
-    private const string Debian = "/usr/lib/postgresql";
+    private const string DebianInstallRoot = "/usr/lib/postgresql";
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-postgres-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-bench-postgres-").FullName;
     private readonly string password = RandomNumberGenerator.GetHexString(32);
     private readonly int port = FreePorts.Next();
     private Process? server;
@@ -23,7 +23,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
         var postgres = new PostgresProcess();
         try
         {
-            await postgres.ServeAsync();
+            await postgres.StartServerAsync();
             return postgres;
         }
         catch (BenchException)
@@ -42,18 +42,18 @@ internal sealed class PostgresProcess : IAsyncDisposable
         }
 
         server?.Dispose();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
-    private async Task ServeAsync()
+    private async Task StartServerAsync()
     {
-        var (data, secret) = (Path.Combine(folder, "data"), Path.Combine(folder, "password"));
+        var (data, secret) = (Path.Combine(directory, "data"), Path.Combine(directory, "password"));
         await File.WriteAllTextAsync(secret, password);
-        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", "nobody", folder]);
-        await RunAsync([.. Tool("initdb"), "-D", data, "-U", "bench", "-A", "password", $"--pwfile={secret}", "-E", "UTF8", "--locale=C", "--no-sync"]);
+        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", "nobody", directory]);
+        await RunAsync([.. GetToolCommand("initdb"), "-D", data, "-U", "bench", "-A", "password", $"--pwfile={secret}", "-E", "UTF8", "--locale=C", "--no-sync"]);
         server = Launch(
         [
-            .. Tool("postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
+            .. GetToolCommand("postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
             "-c", "shared_buffers=512MB", "-c", "max_wal_size=4GB", "-c", "max_connections=300",
         ]);
         for (var line = ""; !line.Contains("ready to accept connections", StringComparison.Ordinal);)
@@ -63,9 +63,9 @@ internal sealed class PostgresProcess : IAsyncDisposable
     }
 
     // PostgreSQL's tools refuse to run as root, so drop privileges if necessary.
-    private static string[] Tool(string name)
+    private static string[] GetToolCommand(string name)
     {
-        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian).OrderDescending().Select(d => Path.Combine(d, "bin")) : [];
+        var versions = Directory.Exists(DebianInstallRoot) ? Directory.GetDirectories(DebianInstallRoot).OrderDescending().Select(d => Path.Combine(d, "bin")) : [];
         var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Concat(versions).Select(d => Path.Combine(d, name)).FirstOrDefault(File.Exists)
             ?? throw new BenchException($"PostgreSQL's {name} is not there: ./build.sh deps installs it");
         return Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups", path] : [path];
@@ -79,8 +79,8 @@ internal sealed class PostgresProcess : IAsyncDisposable
     private static async Task RunAsync(string[] command)
     {
         using var tool = Launch(command);
-        var said = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
+        var output = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
         await tool.WaitForExitAsync();
-        if (tool.ExitCode != 0) throw new BenchException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {said[1]}");
+        if (tool.ExitCode != 0) throw new BenchException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {output[1]}");
     }
 }

@@ -14,7 +14,7 @@ internal sealed class StoreUnderTest(IAsyncDisposable? server, int? process, str
     public IReadOnlyList<string> Settings => settings;
 
     /// <summary>The server's resource usage so far.</summary>
-    public Spent Spent => process is { } id ? Spent.ByFamily(id) : default;
+    public Spent Usage => process is { } id ? Spent.ForProcessAndChildren(id) : default;
 
     public static async Task<StoreUnderTest> StartAsync(Store store)
     {

@@ -13,22 +13,22 @@ internal static class ConfigCheck
             if (layer.Root is { } root && root.IsObject()) RefuseUnknown(root.GetObject(), section, [.. known.SelectMany(Roots)]);
     }
 
-    public static int Between(Config config, string section, string key, int least, int most)
+    public static int GetIntInRange(Config config, string section, string key, int min, int max)
     {
         var number = config.GetInt(key);
-        return number >= least && number <= most
+        return number >= min && number <= max
             ? number
-            : throw new ConfigurationException($"{section}.{key} is {number}: it must be between {least} and {most}.");
+            : throw new ConfigurationException($"{section}.{key} is {number}: it must be between {min} and {max}.");
     }
 
     /// <summary>A size in bytes, at most 1 GiB.</summary>
-    public static int Size(Config config, string section, string key, int least)
+    public static int GetSize(Config config, string section, string key, int min)
     {
         const int Max = 1024 * 1024 * 1024;
         var size = config.GetByteSize(key) ?? 0;
-        return size >= least && size <= Max
+        return size >= min && size <= Max
             ? (int)size
-            : throw new ConfigurationException($"{section}.{key} is {size} bytes: it must be between {least} and {Max}.");
+            : throw new ConfigurationException($"{section}.{key} is {size} bytes: it must be between {min} and {Max}.");
     }
 
     private static void RefuseUnknown(HoconObject given, string path, HoconObject[] known)

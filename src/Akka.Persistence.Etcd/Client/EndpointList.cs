@@ -8,20 +8,20 @@ internal sealed class EndpointList : IDisposable
     // Includes removed endpoints, which may still have calls and watches in flight.
     private readonly Dictionary<Uri, EtcdEndpoint> opened = [];
     private readonly Lock gate = new();
-    private volatile Listed listed;
+    private volatile EndpointSet configured;
 
     public EndpointList(EtcdSettings settings)
     {
         this.settings = settings;
-        listed = Open(settings.PresentEndpoints);
+        configured = Open(settings.CurrentEndpoints);
     }
 
-    public EtcdEndpoint[] Present
+    public EtcdEndpoint[] Current
     {
         get
         {
-            var (addresses, before) = (settings.PresentEndpoints, listed);
-            return (ReferenceEquals(addresses, before.Addresses) ? before : listed = Open(addresses)).Endpoints;
+            var (addresses, before) = (settings.CurrentEndpoints, configured);
+            return (ReferenceEquals(addresses, before.Addresses) ? before : configured = Open(addresses)).Endpoints;
         }
     }
 
@@ -33,14 +33,14 @@ internal sealed class EndpointList : IDisposable
         }
     }
 
-    private Listed Open(IReadOnlyList<Uri> addresses)
+    private EndpointSet Open(IReadOnlyList<Uri> addresses)
     {
         lock (gate)
         {
             foreach (var address in addresses.Where(a => !opened.ContainsKey(a))) opened[address] = new(address, EtcdChannels.Open(address, settings));
-            return new Listed(addresses, [.. addresses.Distinct().Select(a => opened[a])]);
+            return new EndpointSet(addresses, [.. addresses.Distinct().Select(a => opened[a])]);
         }
     }
 
-    private sealed record Listed(IReadOnlyList<Uri> Addresses, EtcdEndpoint[] Endpoints);
+    private sealed record EndpointSet(IReadOnlyList<Uri> Addresses, EtcdEndpoint[] Endpoints);
 }

@@ -10,8 +10,8 @@ internal static class EtcdChannels
     // Replays and snapshots read in bulk. The default window of 64 KiB would stall the server on flow control.
     private const int StreamWindow = 4 * 1024 * 1024;
 
-    private static readonly TimeSpan FirstReconnect = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LastReconnect = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(1);
 
     public static GrpcChannel Open(Uri address, EtcdSettings settings)
     {
@@ -28,7 +28,7 @@ internal static class EtcdChannels
             // Ignore http_proxy: it is meant for external traffic, and few proxies forward gRPC.
             UseProxy = false,
         };
-        if (settings.Tls.IsSet) handler.SslOptions = Tls(settings.Tls);
+        if (settings.Tls.IsSet) handler.SslOptions = CreateSslOptions(settings.Tls);
         settings.Client.ConfigureHandler?.Invoke(handler);
         return GrpcChannel.ForAddress(address, new GrpcChannelOptions
         {
@@ -39,12 +39,12 @@ internal static class EtcdChannels
             // EtcdConnection counts and retries failures across endpoints, so the channel must not hide them.
             MaxRetryAttempts = 1,
             // gRPC's default backoff grows to two minutes during a long outage of a member.
-            InitialReconnectBackoff = FirstReconnect,
-            MaxReconnectBackoff = LastReconnect,
+            InitialReconnectBackoff = InitialBackoff,
+            MaxReconnectBackoff = MaxBackoff,
         });
     }
 
-    private static SslClientAuthenticationOptions Tls(TlsSettings tls)
+    private static SslClientAuthenticationOptions CreateSslOptions(TlsSettings tls)
     {
         var options = new SslClientAuthenticationOptions();
         if (tls.CaFile.Length > 0)

@@ -7,8 +7,8 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>Calls etcd and fails over between endpoints, with one deadline for all attempts. Requests must be idempotent, because an attempt whose response was lost may have been applied.</summary>
 public sealed class EtcdConnection : IDisposable
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromMilliseconds(500);
 
     private readonly EtcdSettings settings;
     private readonly TimeProvider time;
@@ -24,7 +24,7 @@ public sealed class EtcdConnection : IDisposable
         endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
         // All nodes of an Akka cluster have the same list, so a random start spreads them over the members.
-        current = Random.Shared.GetItems(endpoints.Present, 1)[0];
+        current = Random.Shared.GetItems(endpoints.Current, 1)[0];
     }
 
     /// <summary>The endpoint that calls go to now.</summary>
@@ -32,13 +32,13 @@ public sealed class EtcdConnection : IDisposable
     {
         get
         {
-            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Present, last) < 0) Suspect(last);
+            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Current, last) < 0) Suspect(last);
             return Volatile.Read(ref current);
         }
     }
 
     /// <summary>All endpoints, in the order of the settings.</summary>
-    public IReadOnlyList<EtcdEndpoint> Endpoints => endpoints.Present;
+    public IReadOnlyList<EtcdEndpoint> Endpoints => endpoints.Current;
 
     /// <summary>Runs a transaction, with the retries of <see cref="CallAsync"/>.</summary>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
@@ -59,7 +59,7 @@ public sealed class EtcdConnection : IDisposable
     {
         var began = time.GetTimestamp();
         var refusedTokens = 0;
-        RpcException? before = null;
+        RpcException? previousError = null;
         for (var attempt = 1; ; attempt++)
         {
             var endpoint = Current;
@@ -68,7 +68,7 @@ public sealed class EtcdConnection : IDisposable
             Metadata? headers = null;
             try
             {
-                var until = Until(isCutShort ? left : settings.AttemptTimeout);
+                var until = GetDeadline(isCutShort ? left : settings.AttemptTimeout);
                 headers = await token.HeadersAsync(endpoint, until, stop);
                 using var call = start(endpoint, new CallOptions(headers, until, stop));
                 return await call.ResponseAsync;
@@ -77,30 +77,30 @@ public sealed class EtcdConnection : IDisposable
             {
                 var isStaleToken = settings.HasUser && headers is not null && EtcdFaults.IsStaleToken(e);
                 if (isStaleToken) token.Forget(headers);
-                else if (EtcdFaults.IsPassing(e)) Suspect(endpoint);
-                else throw EtcdFaults.Describe(EtcdFaults.Of(e), what, endpoint.ToString(), e, settings);
+                else if (EtcdFaults.IsTransient(e)) Suspect(endpoint);
+                else throw EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
 
                 // Tokens expire in normal operation, so retry the first rejection immediately.
-                var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : PauseAfter(attempt);
+                var pause = isStaleToken && refusedTokens++ == 0 ? TimeSpan.Zero : GetBackoff(attempt);
                 if (time.GetElapsedTime(began) + pause >= settings.Deadline)
                 {
                     // A timeout caused by the overall deadline is uninformative, so report the previous error.
-                    var told = isCutShort && EtcdFaults.Of(e) == EtcdFault.TimedOut && before is not null ? before : e;
-                    throw EtcdFaults.Describe(EtcdFaults.Of(told), what, Tried(attempt), told, settings);
+                    var reported = isCutShort && EtcdFaults.Classify(e) == EtcdFault.TimedOut && previousError is not null ? previousError : e;
+                    throw EtcdFaults.Describe(EtcdFaults.Classify(reported), what, DescribeAttempts(attempt), reported, settings);
                 }
 
-                before = e;
+                previousError = e;
                 if (pause > TimeSpan.Zero) await Task.Delay(pause, time, stop);
             }
         }
     }
 
     /// <summary>Calls one endpoint without failover, and returns the response or the failure within the timeout.</summary>
-    internal async Task<(T? Answer, EtcdException? Failure)> AskAsync<T>(
-        string what, EtcdEndpoint endpoint, TimeSpan patience, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
+    internal async Task<(T? Answer, EtcdException? Failure)> TryCallEndpointAsync<T>(
+        string what, EtcdEndpoint endpoint, TimeSpan timeout, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
         where T : class
     {
-        var until = Until(patience);
+        var until = GetDeadline(timeout);
         for (var isRepeated = false; ; isRepeated = true)
         {
             Metadata? headers = null;
@@ -130,12 +130,12 @@ public sealed class EtcdConnection : IDisposable
     }
 
     /// <summary>Calls all endpoints concurrently and returns the first successful response.</summary>
-    internal async Task<(T? Answer, EtcdException? Failure)> AskAnyAsync<T>(
-        string what, TimeSpan patience, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
+    internal async Task<(T? Answer, EtcdException? Failure)> TryCallAnyEndpointAsync<T>(
+        string what, TimeSpan timeout, Func<EtcdEndpoint, CallOptions, AsyncUnaryCall<T>> start, CancellationToken stop)
         where T : class
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var asked = Endpoints.Select(e => AskAsync(what, e, patience, start, answered.Token)).ToList();
+        var asked = Endpoints.Select(e => TryCallEndpointAsync(what, e, timeout, start, answered.Token)).ToList();
         EtcdException? failure = null;
         while (asked.Count > 0)
         {
@@ -158,12 +158,12 @@ public sealed class EtcdConnection : IDisposable
 
     /// <summary>Returns the call options for a watch or keep-alive stream: the token, and no deadline.</summary>
     public async Task<CallOptions> StreamOptionsAsync(EtcdEndpoint endpoint, CancellationToken stop) =>
-        new(await token.HeadersAsync(endpoint, Until(settings.AttemptTimeout), stop), cancellationToken: stop);
+        new(await token.HeadersAsync(endpoint, GetDeadline(settings.AttemptTimeout), stop), cancellationToken: stop);
 
     /// <summary>Marks an endpoint as failed, so that the next call uses another.</summary>
     public void Suspect(EtcdEndpoint endpoint)
     {
-        var present = endpoints.Present;
+        var present = endpoints.Current;
         Interlocked.CompareExchange(ref current, present[(Array.IndexOf(present, endpoint) + 1) % present.Length], endpoint);
     }
 
@@ -176,21 +176,21 @@ public sealed class EtcdConnection : IDisposable
 
     /// <summary>Converts a stream failure to the exception that a failed call would throw.</summary>
     public EtcdException Describe(string what, EtcdEndpoint endpoint, RpcException e) =>
-        EtcdFaults.Describe(EtcdFaults.Of(e), what, endpoint.ToString(), e, settings);
+        EtcdFaults.Describe(EtcdFaults.Classify(e), what, endpoint.ToString(), e, settings);
 
     /// <summary>Closes the connections to all endpoints.</summary>
     public void Dispose() => endpoints.Dispose();
 
     // Try the next endpoint immediately. Back off exponentially after each full round.
-    private TimeSpan PauseAfter(int attempt)
+    private TimeSpan GetBackoff(int attempt)
     {
         if (attempt % Endpoints.Count != 0) return TimeSpan.Zero;
-        var pause = FirstPause * Math.Pow(2, Math.Min(10, attempt / Endpoints.Count - 1));
-        return pause < LongestPause ? pause : LongestPause;
+        var pause = InitialBackoff * Math.Pow(2, Math.Min(10, attempt / Endpoints.Count - 1));
+        return pause < MaxBackoff ? pause : MaxBackoff;
     }
 
-    private string Tried(int attempts) =>
+    private string DescribeAttempts(int attempts) =>
         $"{string.Join(", ", Endpoints.Take(attempts).Select(e => e.ToString()))} ({attempts} {(attempts == 1 ? "attempt" : "attempts")})";
 
-    private DateTime Until(TimeSpan from) => (time.GetUtcNow() + from).UtcDateTime;
+    private DateTime GetDeadline(TimeSpan timeout) => (time.GetUtcNow() + timeout).UtcDateTime;
 }

@@ -6,25 +6,25 @@ namespace Akka.Persistence.Etcd.Client;
 /// <summary>Classifies and describes failed etcd calls.</summary>
 internal static class EtcdFaults
 {
-    public static EtcdFault Of(RpcException e) => IsTls(e) ? EtcdFault.Tls : EtcdAnswers.Of(e).Fault;
+    public static EtcdFault Classify(RpcException e) => IsTls(e) ? EtcdFault.Tls : EtcdErrors.Classify(e).Fault;
 
     /// <summary>Whether an exception other than <see cref="RpcException"/> means that the connection or call has ended.</summary>
-    public static bool IsBreak(Exception e) => e is IOException or HttpRequestException or InvalidOperationException
+    public static bool IsConnectionLost(Exception e) => e is IOException or HttpRequestException or InvalidOperationException
         // .NET's HTTP/2 client throws this if the connection breaks just as it starts to write.
         or NullReferenceException { Source: "System.Net.Http" };
 
     /// <summary>Whether another attempt, at the next endpoint, may succeed.</summary>
-    public static bool IsPassing(RpcException e) => !IsTls(e) && EtcdAnswers.Of(e).Subject == Subject.Member;
+    public static bool IsTransient(RpcException e) => !IsTls(e) && EtcdErrors.Classify(e).Scope == EtcdErrorScope.Member;
 
     /// <summary>Whether etcd rejected the token, so that a new one may succeed.</summary>
-    public static bool IsStaleToken(RpcException e) => EtcdAnswers.Of(e).Subject == Subject.Token;
+    public static bool IsStaleToken(RpcException e) => EtcdErrors.Classify(e).Scope == EtcdErrorScope.Token;
 
     public static EtcdException Describe(EtcdFault fault, string what, string where, RpcException e, EtcdSettings settings)
     {
         // gRPC reports only "error connecting". The inner exception has the cause, such as "connection refused".
-        var words = e.Status.DebugException is { } cause ? $"{e.Status.Detail.TrimEnd('.')}: {Innermost(cause).Message}" : e.Status.Detail;
-        if (words.Length == 0) words = e.StatusCode.ToString();
-        return new EtcdException(fault, $"{what} failed: etcd at {where}: {words.TrimEnd('.')}. {EtcdAnswers.Of(e).Remedy ?? Remedy(fault, settings)}", e);
+        var detail = e.Status.DebugException is { } cause ? $"{e.Status.Detail.TrimEnd('.')}: {Innermost(cause).Message}" : e.Status.Detail;
+        if (detail.Length == 0) detail = e.StatusCode.ToString();
+        return new EtcdException(fault, $"{what} failed: etcd at {where}: {detail.TrimEnd('.')}. {EtcdErrors.Classify(e).Remedy ?? Remedy(fault, settings)}", e);
     }
 
     private static string Remedy(EtcdFault fault, EtcdSettings settings) => fault switch

@@ -46,11 +46,11 @@ public sealed record EtcdSettings
     /// <summary>The configuration path of these settings, for error messages.</summary>
     internal string Path { get; init; } = Section;
 
-    internal IReadOnlyList<Uri> PresentEndpoints => Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
+    internal IReadOnlyList<Uri> CurrentEndpoints => Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
 
     internal bool HasUser => Username.Length > 0 || Client.Credentials is not null;
 
-    internal string UserInWords => Username.Length > 0 ? $"'{Username}'" : "the client's user";
+    internal string UserDescription => Username.Length > 0 ? $"'{Username}'" : "the client's user";
 
     /// <summary>A key that is equal for settings that can share a connection.</summary>
     internal object Identity => (string.Join(' ', Endpoints), this with { Endpoints = [], Path = "" });
@@ -65,49 +65,49 @@ public sealed record EtcdSettings
         ConfigCheck.RefuseUnknown(config, path, EtcdPersistence.DefaultConfiguration.GetConfig(Section));
         var settings = new EtcdSettings
         {
-            Endpoints = [.. config.GetStringList("endpoints").Select(text => Endpoint(text, path))],
+            Endpoints = [.. config.GetStringList("endpoints").Select(text => ParseEndpoint(text, path))],
             KeyPrefix = config.GetString("key-prefix"),
             Username = config.GetString("username"),
             Password = config.GetString("password"),
             Tls = TlsSettings.From(config.GetConfig("tls"), $"{path}.tls"),
-            ConnectTimeout = Positive(config, path, "connect-timeout"),
-            AttemptTimeout = Positive(config, path, "attempt-timeout"),
-            Deadline = Positive(config, path, "deadline"),
-            KeepAliveInterval = Positive(config, path, "keep-alive-interval"),
-            KeepAliveTimeout = Positive(config, path, "keep-alive-timeout"),
-            Quota = config.GetByteSize("quota") ?? throw Wrong(path, "quota is not a valid size, such as 2GiB."),
+            ConnectTimeout = GetPositiveDuration(config, path, "connect-timeout"),
+            AttemptTimeout = GetPositiveDuration(config, path, "attempt-timeout"),
+            Deadline = GetPositiveDuration(config, path, "deadline"),
+            KeepAliveInterval = GetPositiveDuration(config, path, "keep-alive-interval"),
+            KeepAliveTimeout = GetPositiveDuration(config, path, "keep-alive-timeout"),
+            Quota = config.GetByteSize("quota") ?? throw InvalidSetting(path, "quota is not a valid size, such as 2GiB."),
             Path = path,
         };
-        settings.Check();
+        settings.Validate();
         return settings;
     }
 
     /// <summary>Returns only the endpoints and prefix. The default for a record would print the password.</summary>
-    public override string ToString() => $"etcd at {string.Join(", ", PresentEndpoints)}, keys under '{KeyPrefix}'";
+    public override string ToString() => $"etcd at {string.Join(", ", CurrentEndpoints)}, keys under '{KeyPrefix}'";
 
-    private void Check()
+    private void Validate()
     {
-        if (Endpoints.Count == 0) throw Wrong(Path, "endpoints is empty: list the client address of every etcd member.");
-        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme)) throw Wrong(Path,
+        if (Endpoints.Count == 0) throw InvalidSetting(Path, "endpoints is empty: list the client address of every etcd member.");
+        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme)) throw InvalidSetting(Path,
             "endpoints mixes http:// and https://: use the same scheme for all endpoints.");
-        if (KeyPrefix.Length == 0) throw Wrong(Path, "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\".");
-        if (Username.Length == 0 != (Password.Length == 0)) throw Wrong(Path, "username and password must be set together, or both be empty.");
-        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps) throw Wrong(Path, "tls is set, but the endpoints are http://: use https://.");
-        if (Deadline < AttemptTimeout) throw Wrong(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
+        if (KeyPrefix.Length == 0) throw InvalidSetting(Path, "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\".");
+        if (Username.Length == 0 != (Password.Length == 0)) throw InvalidSetting(Path, "username and password must be set together, or both be empty.");
+        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps) throw InvalidSetting(Path, "tls is set, but the endpoints are http://: use https://.");
+        if (Deadline < AttemptTimeout) throw InvalidSetting(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
     }
 
-    private static Uri Endpoint(string text, string path) =>
+    private static Uri ParseEndpoint(string text, string path) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.AbsolutePath is "/"
             ? uri
-            : throw Wrong(path, $"endpoints contains the invalid URL '{text}': use http://host:port or https://host:port.");
+            : throw InvalidSetting(path, $"endpoints contains the invalid URL '{text}': use http://host:port or https://host:port.");
 
-    private static TimeSpan Positive(Config config, string path, string key)
+    private static TimeSpan GetPositiveDuration(Config config, string path, string key)
     {
         var time = config.GetTimeSpan(key, allowInfinite: false);
-        return time > TimeSpan.Zero ? time : throw Wrong(path, $"{key} must be greater than zero.");
+        return time > TimeSpan.Zero ? time : throw InvalidSetting(path, $"{key} must be greater than zero.");
     }
 
-    private static ConfigurationException Wrong(string path, string what) => new($"{path}: {what}");
+    private static ConfigurationException InvalidSetting(string path, string what) => new($"{path}: {what}");
 }
 
 /// <summary>The files of <c>akka.persistence.etcd.tls</c>. An unused file has an empty path.</summary>

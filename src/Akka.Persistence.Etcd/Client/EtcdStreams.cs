@@ -13,15 +13,15 @@ internal static class EtcdStreams
         {
             await call.RequestStream.WriteAsync(request, stop);
         }
-        catch (Exception e) when (EtcdFaults.IsBreak(e))
+        catch (Exception e) when (EtcdFaults.IsConnectionLost(e))
         {
-            await EndAsync(call.ResponseStream, stop);
+            await DrainResponsesAsync(call.ResponseStream, stop);
             throw new RpcException(new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e));
         }
     }
 
     // If etcd rejected the call, this throws its status, which explains the failed write.
-    private static async Task EndAsync<T>(IAsyncStreamReader<T> responses, CancellationToken stop)
+    private static async Task DrainResponsesAsync<T>(IAsyncStreamReader<T> responses, CancellationToken stop)
     {
         try
         {
@@ -30,7 +30,7 @@ internal static class EtcdStreams
                 // Discard the remaining responses.
             }
         }
-        catch (Exception e) when (EtcdFaults.IsBreak(e))
+        catch (Exception e) when (EtcdFaults.IsConnectionLost(e))
         {
             // The call ended without a status.
         }

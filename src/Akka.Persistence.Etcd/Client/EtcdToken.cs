@@ -7,11 +7,11 @@ namespace Akka.Persistence.Etcd.Client;
 internal sealed class EtcdToken(EtcdSettings settings)
 {
     private static readonly Metadata NoHeaders = [];
-    private readonly SemaphoreSlim asking = new(1, 1);
+    private readonly SemaphoreSlim authenticationLock = new(1, 1);
     private Metadata? headers = settings.HasUser ? null : NoHeaders;
 
     public ValueTask<Metadata> HeadersAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop) =>
-        Volatile.Read(ref headers) is { } known ? new(known) : new(AskAsync(endpoint, until, stop));
+        Volatile.Read(ref headers) is { } known ? new(known) : new(AuthenticateAsync(endpoint, until, stop));
 
     /// <summary>Discards a rejected token, unless another call has already renewed it.</summary>
     /// <param name="refused">The headers of the rejected call.</param>
@@ -25,14 +25,14 @@ internal sealed class EtcdToken(EtcdSettings settings)
         if (settings.HasUser) Volatile.Write(ref headers, null);
     }
 
-    private async Task<Metadata> AskAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop)
+    private async Task<Metadata> AuthenticateAsync(EtcdEndpoint endpoint, DateTime until, CancellationToken stop)
     {
-        await asking.WaitAsync(stop);
+        await authenticationLock.WaitAsync(stop);
         try
         {
             if (Volatile.Read(ref headers) is { } known) return known;
 
-            var user = await UserAsync(stop);
+            var user = await GetCredentialsAsync(stop);
             var request = new AuthenticateRequest { Name = user.Username, Password = user.Password };
             var answer = await endpoint.Auth.AuthenticateAsync(request, deadline: until, cancellationToken: stop);
             var fresh = new Metadata { { "authorization", answer.Token } };
@@ -41,11 +41,11 @@ internal sealed class EtcdToken(EtcdSettings settings)
         }
         finally
         {
-            asking.Release();
+            authenticationLock.Release();
         }
     }
 
-    private async Task<EtcdCredentials> UserAsync(CancellationToken stop)
+    private async Task<EtcdCredentials> GetCredentialsAsync(CancellationToken stop)
     {
         if (settings.Client.Credentials is not { } ask) return new EtcdCredentials(settings.Username, settings.Password);
         try

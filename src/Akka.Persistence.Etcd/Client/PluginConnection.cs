@@ -18,7 +18,7 @@ internal static class PluginConnection
     /// <param name="shared">The section <c>akka.persistence.etcd</c>, reference.conf included.</param>
     /// <returns>The settings and the section that they were read from.</returns>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
-    public static (EtcdSettings Settings, Config Section) Of(ActorSystem system, string path, Config? own, Config shared)
+    public static (EtcdSettings Settings, Config Section) Resolve(ActorSystem system, string path, Config? own, Config shared)
     {
         var setup = system.Settings.Setup.Get<EtcdPersistenceSetup>();
         var code = setup.HasValue ? setup.Value : new EtcdPersistenceSetup();
@@ -27,9 +27,9 @@ internal static class PluginConnection
         if (connection is null || connection.IsEmpty)
             return (EtcdSettings.From(shared) with { Client = code.Find(path) ?? common ?? EtcdClientOptions.None }, shared);
 
-        var isElsewhere = connection.HasPath("endpoints") && !connection.GetStringList("endpoints").ToHashSet(StringComparer.Ordinal).SetEquals(shared.GetStringList("endpoints"));
-        var section = isElsewhere ? connection.WithFallback(NoSecrets).WithFallback(shared) : connection.WithFallback(shared);
-        var client = code.Find(path) ?? (isElsewhere ? null : common) ?? EtcdClientOptions.None;
+        var hasOwnEndpoints = connection.HasPath("endpoints") && !connection.GetStringList("endpoints").ToHashSet(StringComparer.Ordinal).SetEquals(shared.GetStringList("endpoints"));
+        var section = hasOwnEndpoints ? connection.WithFallback(NoSecrets).WithFallback(shared) : connection.WithFallback(shared);
+        var client = code.Find(path) ?? (hasOwnEndpoints ? null : common) ?? EtcdClientOptions.None;
         return (EtcdSettings.From(section, $"{path}.{Key}") with { Client = client }, section);
     }
 }

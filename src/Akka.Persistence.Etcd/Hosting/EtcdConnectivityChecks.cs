@@ -15,8 +15,8 @@ public static class EtcdConnectivityChecks
     public static AkkaPersistenceJournalBuilder WithConnectivityCheck(
         this AkkaPersistenceJournalBuilder builder, HealthStatus unHealthyStatus = HealthStatus.Unhealthy, string? name = null, IEnumerable<string>? tags = null)
     {
-        var id = (builder.Options as EtcdJournalOptions)?.Identifier ?? throw NotEtcd("journal");
-        return builder.WithCustomHealthCheck(Check("journal", id, unHealthyStatus, name, tags));
+        var id = (builder.Options as EtcdJournalOptions)?.Identifier ?? throw NotEtcdError("journal");
+        return builder.WithCustomHealthCheck(CreateRegistration("journal", id, unHealthyStatus, name, tags));
     }
 
     /// <summary>Adds a health check that reads from this snapshot store's etcd.</summary>
@@ -27,14 +27,14 @@ public static class EtcdConnectivityChecks
     public static AkkaPersistenceSnapshotBuilder WithConnectivityCheck(
         this AkkaPersistenceSnapshotBuilder builder, HealthStatus unHealthyStatus = HealthStatus.Unhealthy, string? name = null, IEnumerable<string>? tags = null)
     {
-        var id = (builder.Options as EtcdSnapshotOptions)?.Identifier ?? throw NotEtcd("snapshot store");
-        return builder.WithCustomHealthCheck(Check("snapshot-store", id, unHealthyStatus, name, tags));
+        var id = (builder.Options as EtcdSnapshotOptions)?.Identifier ?? throw NotEtcdError("snapshot store");
+        return builder.WithCustomHealthCheck(CreateRegistration("snapshot-store", id, unHealthyStatus, name, tags));
     }
 
-    private static AkkaHealthCheckRegistration Check(string kind, string id, HealthStatus status, string? name, IEnumerable<string>? tags) =>
+    private static AkkaHealthCheckRegistration CreateRegistration(string kind, string id, HealthStatus status, string? name, IEnumerable<string>? tags) =>
         new(name ?? $"Akka.Persistence.Etcd.{kind}.{id}.Connectivity", new PluginCheck(kind, id, status), status, tags ?? ["akka", "persistence", "etcd", kind, "connectivity"]);
 
-    private static InvalidOperationException NotEtcd(string what) => new(
+    private static InvalidOperationException NotEtcdError(string what) => new(
         $"This {what} does not use etcd. Call WithConnectivityCheck on the builder that WithEtcdPersistence provides.");
 
     private sealed class PluginCheck(string kind, string id, HealthStatus unhealthy) : IAkkaHealthCheck
@@ -42,7 +42,7 @@ public static class EtcdConnectivityChecks
         public async Task<HealthCheckResult> CheckHealthAsync(AkkaHealthCheckContext context, CancellationToken cancellationToken = default)
         {
             var path = $"akka.persistence.{kind}.{id}";
-            var found = await EtcdPersistence.Get(context.ActorSystem).Of(path, context.ActorSystem.Settings.Config.GetConfig(path)).CheckPluginAsync($"{kind} '{id}'", cancellationToken);
+            var found = await EtcdPersistence.Get(context.ActorSystem).GetAccess(path, context.ActorSystem.Settings.Config.GetConfig(path)).CheckPluginAsync($"{kind} '{id}'", cancellationToken);
             return found.Status == PersistenceHealthStatus.Healthy
                 ? HealthCheckResult.Healthy(found.Description)
                 : new HealthCheckResult(unhealthy, found.Description, found.Exception);

@@ -60,14 +60,14 @@ public static class EtcdPersistenceHosting
             "A snapshot builder requires snapshot store options.", nameof(snapshotBuilder));
 
         string[] plugins = [.. JournalPath(journal), .. SnapshotPath(snapshots)];
-        Connect(builder, connection, plugins);
+        ConfigureConnection(builder, connection, plugins);
         if (journal is not null) builder.WithJournal(journal, journalBuilder ?? (_ => { }));
         if (snapshots is not null) builder.WithSnapshot(snapshots, snapshotBuilder ?? (_ => { }));
         return builder.AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append);
     }
 
     // The first call sets akka.persistence.etcd, which code or configuration may still override. Later calls configure only their own plugins, so that the other plugins still find their data.
-    private static void Connect(AkkaConfigurationBuilder builder, EtcdConnectionOptions connection, string[] plugins)
+    private static void ConfigureConnection(AkkaConfigurationBuilder builder, EtcdConnectionOptions connection, string[] plugins)
     {
         var isFirst = !Setups.TryGetValue(builder, out var setup);
         if (isFirst)

@@ -8,15 +8,15 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 /// <summary>Compacts etcd's revisions to free the space of deleted data. It keeps the last interval's revisions, so that interrupted live queries can resume. It is safe to run on several nodes.</summary>
 internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log)
 {
-    private const string MayNot =
+    private const string PermissionDeniedMessage =
         "etcd is not being compacted, so its database will grow until it is full: newer releases allow only root to compact. "
         + "Enable auto-compaction (--auto-compaction-mode=periodic --auto-compaction-retention=10m on every member) and set compaction.interval = off, or "
         + "grant the user the root role.";
 
     private long revision;
-    private long compacted;
-    private long refused;
-    private bool othersCompact;
+    private long compactedRevision;
+    private long deniedRevision;
+    private bool isCompactedExternally;
 
     /// <summary>Why compaction is failing, or null if no problem is known.</summary>
     public string? Problem { get; private set; }
@@ -29,15 +29,15 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
             var last = revision;
             revision = (await connection.RangeAsync(
                 "Reading the current revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true }, stop)).Header.Revision;
-            Tell(last <= compacted || await IsDoneAsync(last, stop) ? null : MayNot);
+            ReportProblem(last <= compactedRevision || await TryCompactAsync(last, stop) ? null : PermissionDeniedMessage);
         }
         catch (EtcdException e)
         {
-            Tell($"Compacting etcd failed and will be retried at each interval. {e.Message}");
+            ReportProblem($"Compacting etcd failed and will be retried at each interval. {e.Message}");
         }
     }
 
-    private async Task<bool> IsDoneAsync(long last, CancellationToken stop)
+    private async Task<bool> TryCompactAsync(long last, CancellationToken stop)
     {
         try
         {
@@ -50,19 +50,19 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.Permission)
         {
-            return await OthersCompactAsync(last, stop);
+            return await DetectExternalCompactionAsync(last, stop);
         }
 
-        compacted = last;
+        compactedRevision = last;
         return true;
     }
 
     // Lacking permission is harmless if etcd or another client compacts. A denied revision then disappears eventually.
-    private async Task<bool> OthersCompactAsync(long last, CancellationToken stop)
+    private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
-        if (refused > 0 && await IsCompactedAsync(refused, stop)) (othersCompact, refused) = (true, last);
-        else if (refused == 0) refused = last;
-        return othersCompact;
+        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop)) (isCompactedExternally, deniedRevision) = (true, last);
+        else if (deniedRevision == 0) deniedRevision = last;
+        return isCompactedExternally;
     }
 
     private async Task<bool> IsCompactedAsync(long at, CancellationToken stop)
@@ -78,7 +78,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         }
     }
 
-    private void Tell(string? problem)
+    private void ReportProblem(string? problem)
     {
         if (problem is null && Problem is not null) log.Info("etcd compaction has resumed");
         else if (problem is not null && Problem is null) log.Warning("{0}", problem);

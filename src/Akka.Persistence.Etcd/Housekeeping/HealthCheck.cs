@@ -8,54 +8,54 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 /// <summary>Queries all members concurrently, so that the check returns quickly even when etcd is down.</summary>
 internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, EtcdSettings settings)
 {
-    private static readonly TimeSpan MaxPatience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxTimeout = TimeSpan.FromSeconds(2);
 
     private static readonly AlarmRequest ListAlarms = new() { Action = AlarmRequest.Types.AlarmAction.Get };
 
-    private readonly TimeSpan patience = settings.AttemptTimeout < MaxPatience ? settings.AttemptTimeout : MaxPatience;
+    private readonly TimeSpan timeout = settings.AttemptTimeout < MaxTimeout ? settings.AttemptTimeout : MaxTimeout;
 
     public async Task<EtcdHealth> RunAsync(CancellationToken stop)
     {
-        var serving = ServesAsync("Health check", stop);
-        var listing = connection.AskAnyAsync("Listing alarms", patience, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
-        var states = await Task.WhenAll(connection.Endpoints.Select(e => MemberAsync(e, stop)));
+        var serving = CheckQuorumReadAsync("Health check", stop);
+        var listing = connection.TryCallAnyEndpointAsync("Listing alarms", timeout, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
+        var states = await Task.WhenAll(connection.Endpoints.Select(e => GetMemberStateAsync(e, stop)));
         var (failure, alarms) = (await serving, (await listing).Answer?.Alarms ?? []);
 
         var members = states.Select(s => s.Member).ToList();
-        var words = alarms.Select(a => Words(a, Array.Find(states, s => s.Id == a.MemberID)?.Member)).Concat(members.Select(m => m.Problem).Where(p => p.Length > 0)).ToList();
-        if (failure is not null && !words.Contains(failure.Message)) words.Add(failure.Message);
-        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.Serves)) words.Add("The other members are still serving requests.");
+        var problems = alarms.Select(a => DescribeAlarm(a, Array.Find(states, s => s.Id == a.MemberID)?.Member)).Concat(members.Select(m => m.Problem).Where(p => p.Length > 0)).ToList();
+        if (failure is not null && !problems.Contains(failure.Message)) problems.Add(failure.Message);
+        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.IsServing)) problems.Add("The other members are still serving requests.");
 
-        var condition = failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy : words.Count > 0 ? EtcdCondition.Degraded : EtcdCondition.Healthy;
-        var hint = Array.Exists(states, s => s.IsSilent)
+        var condition = failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy : problems.Count > 0 ? EtcdCondition.Degraded : EtcdCondition.Healthy;
+        var hint = Array.Exists(states, s => s.IsStatusDenied)
             ? "etcd reports its database size only to root, so this client cannot warn before it fills up. "
-                + $"Grant {settings.UserInWords} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
+                + $"Grant {settings.UserDescription} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
             : "";
-        return new EtcdHealth(condition, words.Count > 0 ? string.Join(' ', words) : Healthy(members), members) { Hint = hint };
+        return new EtcdHealth(condition, problems.Count > 0 ? string.Join(' ', problems) : DescribeHealthy(members), members) { Hint = hint };
     }
 
     /// <summary>Checks that a quorum read succeeds.</summary>
     /// <returns>The failure, or null on success.</returns>
-    public async Task<EtcdException?> ServesAsync(string what, CancellationToken stop)
+    public async Task<EtcdException?> CheckQuorumReadAsync(string what, CancellationToken stop)
     {
         var read = new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true };
-        return (await connection.AskAnyAsync(what, patience, (e, o) => e.Kv.RangeAsync(read, o), stop)).Failure;
+        return (await connection.TryCallAnyEndpointAsync(what, timeout, (e, o) => e.Kv.RangeAsync(read, o), stop)).Failure;
     }
 
-    private async Task<State> MemberAsync(EtcdEndpoint endpoint, CancellationToken stop)
+    private async Task<MemberState> GetMemberStateAsync(EtcdEndpoint endpoint, CancellationToken stop)
     {
-        var (status, failure) = await connection.AskAsync("Status", endpoint, patience, (e, o) => e.Maintenance.StatusAsync(new StatusRequest(), o), stop);
+        var (status, failure) = await connection.TryCallEndpointAsync("Status", endpoint, timeout, (e, o) => e.Maintenance.StatusAsync(new StatusRequest(), o), stop);
 
         // Some releases report their status only to root. A permission error proves that the member is up.
-        if (failure?.Fault == EtcdFault.Permission) return new State(new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0), 0, Serves: true, IsSilent: true);
-        if (status is null) return new State(new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0), 0, Serves: false, IsSilent: false);
+        if (failure?.Fault == EtcdFault.Permission) return new MemberState(new EtcdMember(endpoint.Address, "", IsLeader: false, "", 0, 0), 0, IsServing: true, IsStatusDenied: true);
+        if (status is null) return new MemberState(new EtcdMember(endpoint.Address, "", IsLeader: false, failure!.Message, 0, 0), 0, IsServing: false, IsStatusDenied: false);
 
-        var unable = Unable(endpoint, status);
-        var member = new EtcdMember(endpoint.Address, status.Version, status.Leader == status.Header.MemberId, unable ?? Filling(endpoint, status) ?? "", status.DbSize, status.DbSizeInUse);
-        return new State(member, status.Header.MemberId, Serves: unable is null, IsSilent: false);
+        var unable = WhyCannotServe(endpoint, status);
+        var member = new EtcdMember(endpoint.Address, status.Version, status.Leader == status.Header.MemberId, unable ?? GetQuotaWarning(endpoint, status) ?? "", status.DbSize, status.DbSizeInUse);
+        return new MemberState(member, status.Header.MemberId, IsServing: unable is null, IsStatusDenied: false);
     }
 
-    private static string? Unable(EtcdEndpoint endpoint, StatusResponse status)
+    private static string? WhyCannotServe(EtcdEndpoint endpoint, StatusResponse status)
     {
         if (status.IsLearner)
             return $"etcd at {endpoint} is a learner and cannot serve requests yet. "
@@ -67,19 +67,19 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     }
 
     // etcd applies its quota to the file size, even if much of the file is free space.
-    private string? Filling(EtcdEndpoint endpoint, StatusResponse status)
+    private string? GetQuotaWarning(EtcdEndpoint endpoint, StatusResponse status)
     {
-        const double Near = 0.8;
+        const double WarningRatio = 0.8;
         var quota = status.DbSizeQuota > 0 ? status.DbSizeQuota : settings.Quota;
-        if (status.DbSize < quota * Near) return null;
-        var remedy = status.DbSizeInUse < quota * Near / 2
+        if (status.DbSize < quota * WarningRatio) return null;
+        var remedy = status.DbSizeInUse < quota * WarningRatio / 2
             ? "Most of the file is free space: run 'etcdctl defrag' on each member, one at a time."
             : "Check that compaction is enabled and what is using the space, then run 'etcdctl defrag' on each member; or raise --quota-backend-bytes.";
         return $"The etcd database at {endpoint} is at {100 * status.DbSize / quota}% of its {MiB(quota)} quota. "
             + $"When it is full, all members reject writes. {remedy}";
     }
 
-    private static string Words(AlarmMember alarm, EtcdMember? member)
+    private static string DescribeAlarm(AlarmMember alarm, EtcdMember? member)
     {
         var where = member is null ? $"member {Hex(alarm.MemberID)}" : $"etcd at {member.Endpoint.GetLeftPart(UriPartial.Authority)}";
         return alarm.Alarm switch
@@ -93,7 +93,7 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         };
     }
 
-    private static string Healthy(List<EtcdMember> members)
+    private static string DescribeHealthy(List<EtcdMember> members)
     {
         var largest = members.Max(m => m.DatabaseSize);
         var sizes = largest == 0 ? "" : $"; the largest database is {MiB(largest)}, with {MiB(members.Max(m => m.DatabaseSizeInUse))} in use";
@@ -104,6 +104,6 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
 
     private static string Hex(ulong member) => member.ToString("x", CultureInfo.InvariantCulture);
 
-    /// <param name="IsSilent">The member responds, but the user may not read its status.</param>
-    private sealed record State(EtcdMember Member, ulong Id, bool Serves, bool IsSilent);
+    /// <param name="IsStatusDenied">The member responds, but the user may not read its status.</param>
+    private sealed record MemberState(EtcdMember Member, ulong Id, bool IsServing, bool IsStatusDenied);
 }

@@ -10,27 +10,27 @@ internal sealed class Housekeeper : IDisposable
     private readonly HealthCheck health;
     private readonly Compactor compactor;
     private readonly ILoggingAdapter log;
-    private readonly CancellationTokenSource ended = new();
+    private readonly CancellationTokenSource shutdown = new();
     private EtcdHealth? latest;
-    private string told = "";
-    private string hinted = "";
+    private string loggedProblem = "";
+    private string loggedHint = "";
 
     public Housekeeper(EtcdConnection connection, EtcdKeys keys, HousekeepingSettings settings, HealthCheck health, ILoggingAdapter log, TimeProvider clock)
     {
         (this.health, this.log) = (health, log);
         compactor = new Compactor(connection, keys, log);
-        if (settings.CompactionInterval is { } compaction) _ = EachAsync(compaction, compactor.CompactAsync, clock, ended.Token);
-        if (settings.StatusInterval is { } status) _ = EachAsync(status, LookAsync, clock, ended.Token);
+        if (settings.CompactionInterval is { } compaction) _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdown.Token);
+        if (settings.StatusInterval is { } status) _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdown.Token);
     }
 
     /// <summary>The last health check result. Null before the first check, or if checks are disabled.</summary>
-    public EtcdHealth? Latest => Volatile.Read(ref latest) is { } found ? WithCompaction(found) : null;
+    public EtcdHealth? Latest => Volatile.Read(ref latest) is { } found ? WithCompactionProblem(found) : null;
 
-    public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) => WithCompaction(await health.RunAsync(stop));
+    public async Task<EtcdHealth> CheckHealthAsync(CancellationToken stop) => WithCompactionProblem(await health.RunAsync(stop));
 
-    public void Dispose() => ended.Cancel();
+    public void Dispose() => shutdown.Cancel();
 
-    private EtcdHealth WithCompaction(EtcdHealth found)
+    private EtcdHealth WithCompactionProblem(EtcdHealth found)
     {
         if (compactor.Problem is not { } problem) return found;
         return found.Condition == EtcdCondition.Healthy
@@ -39,29 +39,29 @@ internal sealed class Housekeeper : IDisposable
     }
 
     // Logs only when a problem appears, changes or is resolved.
-    private async Task LookAsync(CancellationToken stop)
+    private async Task CheckAndLogHealthAsync(CancellationToken stop)
     {
         var found = await health.RunAsync(stop);
         Volatile.Write(ref latest, found);
-        foreach (var member in found.Members.Where(m => m.DatabaseSize > 0)) EtcdMetrics.DatabaseSize(member);
+        foreach (var member in found.Members.Where(m => m.DatabaseSize > 0)) EtcdMetrics.RecordDatabaseSize(member);
 
-        if (found.Hint.Length > 0 && found.Hint != hinted) log.Warning("{0}", found.Hint);
-        hinted = found.Hint;
+        if (found.Hint.Length > 0 && found.Hint != loggedHint) log.Warning("{0}", found.Hint);
+        loggedHint = found.Hint;
 
-        var words = found.Condition == EtcdCondition.Healthy ? "" : found.Description;
-        if (words == told) return;
-        if (words.Length == 0) log.Info("etcd has recovered. {0}", found.Description);
-        else if (found.Condition == EtcdCondition.Unhealthy) log.Error("{0}", words);
-        else log.Warning("{0}", words);
-        told = words;
+        var problem = found.Condition == EtcdCondition.Healthy ? "" : found.Description;
+        if (problem == loggedProblem) return;
+        if (problem.Length == 0) log.Info("etcd has recovered. {0}", found.Description);
+        else if (found.Condition == EtcdCondition.Unhealthy) log.Error("{0}", problem);
+        else log.Warning("{0}", problem);
+        loggedProblem = problem;
     }
 
-    private async Task EachAsync(TimeSpan interval, Func<CancellationToken, Task> work, TimeProvider clock, CancellationToken stop)
+    private async Task RunPeriodicallyAsync(TimeSpan interval, Func<CancellationToken, Task> work, TimeProvider clock, CancellationToken stop)
     {
         using var timer = new PeriodicTimer(interval, clock);
         try
         {
-            do await TryAsync(work, stop);
+            do await RunAndLogErrorsAsync(work, stop);
             while (await timer.WaitForNextTickAsync(stop));
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -70,7 +70,7 @@ internal sealed class Housekeeper : IDisposable
         }
     }
 
-    private async Task TryAsync(Func<CancellationToken, Task> work, CancellationToken stop)
+    private async Task RunAndLogErrorsAsync(Func<CancellationToken, Task> work, CancellationToken stop)
     {
         try
         {

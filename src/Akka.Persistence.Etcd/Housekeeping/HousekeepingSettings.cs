@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 /// <param name="StatusInterval">Null if health checks are disabled.</param>
 internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSpan? StatusInterval)
 {
-    private static readonly TimeSpan Least = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinInterval = TimeSpan.FromSeconds(1);
 
     public static HousekeepingSettings Off { get; } = new(null, null);
 
@@ -15,12 +15,12 @@ internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSp
     /// <param name="path">The section's path, for error messages.</param>
     /// <exception cref="ConfigurationException">A setting is out of range; the message names it.</exception>
     public static HousekeepingSettings From(Config config, string path) =>
-        new(Interval(config, path, "compaction.interval"), Interval(config, path, "status-interval"));
+        new(ReadInterval(config, path, "compaction.interval"), ReadInterval(config, path, "status-interval"));
 
-    private static TimeSpan? Interval(Config config, string path, string key)
+    private static TimeSpan? ReadInterval(Config config, string path, string key)
     {
         if (config.GetString(key) is "off" or "false" or "no") return null;
         var interval = config.GetTimeSpan(key, allowInfinite: false);
-        return interval >= Least ? interval : throw new ConfigurationException($"{path}.{key} is '{config.GetString(key)}': it must be off, or at least 1s.");
+        return interval >= MinInterval ? interval : throw new ConfigurationException($"{path}.{key} is '{config.GetString(key)}': it must be off, or at least 1s.");
     }
 }

@@ -15,11 +15,11 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
         try
         {
             if (transaction.IsLarge) await large.CommitAsync(transaction.Parts[0]);
-            else if (!await TryCommitAsync(transaction.Parts)) outcomes = await OneByOneAsync(transaction.Parts);
+            else if (!await TryCommitAsync(transaction.Parts)) outcomes = await CommitIndividuallyAsync(transaction.Parts);
         }
         catch (EtcdException e) when (e.Fault == EtcdFault.TooLarge && transaction.Parts.Count > 1)
         {
-            outcomes = await OneByOneAsync(transaction.Parts);
+            outcomes = await CommitIndividuallyAsync(transaction.Parts);
         }
         catch (Exception e)
         {
@@ -27,21 +27,21 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
         }
 
         EtcdMetrics.CommitDuration.Record(time.GetElapsedTime(began).TotalSeconds);
-        EtcdMetrics.CommitEvents.Record(transaction.Events);
+        EtcdMetrics.CommitEvents.Record(transaction.EventCount);
         EtcdMetrics.CommittedBytes.Add(transaction.Bytes);
         return outcomes;
     }
 
-    private Task<Exception?[]> OneByOneAsync(IReadOnlyList<Part> parts) => Task.WhenAll(parts.Select(AloneAsync));
+    private Task<Exception?[]> CommitIndividuallyAsync(IReadOnlyList<Part> parts) => Task.WhenAll(parts.Select(CommitPartAsync));
 
-    private async Task<Exception?> AloneAsync(Part part)
+    private async Task<Exception?> CommitPartAsync(Part part)
     {
         try
         {
             if (await TryCommitAsync([part]) || await IsStoredAsync(part)) return null;
 
             EtcdMetrics.Conflicts.Add(1);
-            return Conflict.With(part);
+            return Conflict.CreateException(part);
         }
         catch (Exception e)
         {
@@ -51,9 +51,9 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
 
     private async Task<bool> TryCommitAsync(IReadOnlyList<Part> parts)
     {
-        var answer = await connection.TxnAsync(Describe(parts), Transaction.Request(parts, keys, marks));
+        var answer = await connection.TxnAsync(Describe(parts), Transaction.BuildRequest(parts, keys, marks));
         if (answer.Succeeded)
-            foreach (var part in parts) marks.Add(part.Write.PersistenceId, Transaction.Tags(part));
+            foreach (var part in parts) marks.Add(part.Write.PersistenceId, Transaction.GetTags(part));
         return answer.Succeeded;
     }
 

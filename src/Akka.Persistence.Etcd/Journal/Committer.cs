@@ -6,43 +6,43 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class Committer(JournalSettings settings, Commit commit)
 {
     // At this many transactions in flight, the next one waits until it is full.
-    private const int FreeInFlight = 2;
+    private const int BatchingThreshold = 2;
 
     private readonly Lock gate = new();
     private readonly Lanes lanes = new(settings);
     private int inFlight;
-    private bool pumping;
+    private bool isSendScheduled;
 
     /// <returns>A task that completes when the entire write is stored.</returns>
     /// <exception cref="EtcdException">The write failed, or its outcome is unknown.</exception>
     public Task WriteAsync(Write write)
     {
         bool accepted;
-        lock (gate) accepted = lanes.Add(write);
-        if (!accepted) return Task.FromException(Failed(write));
+        lock (gate) accepted = lanes.TryAdd(write);
+        if (!accepted) return Task.FromException(EarlierWriteFailedError(write));
 
-        Pump();
+        ScheduleSend();
         return write.Done;
     }
 
     /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
-    public Task IdleAsync(string persistenceId)
+    public Task WaitUntilIdleAsync(string persistenceId)
     {
-        lock (gate) return lanes.Idle(persistenceId);
+        lock (gate) return lanes.WaitUntilIdleAsync(persistenceId);
     }
 
-    private static EtcdException Failed(Write write) => new(
+    private static EtcdException EarlierWriteFailedError(Write write) => new(
         EtcdFault.Conflict,
         $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
             + "actor failed, so it must stop.");
 
     // Sends on the thread pool, not the journal actor's thread, so that writes arriving meanwhile join the same transaction.
-    private void Pump()
+    private void ScheduleSend()
     {
         lock (gate)
         {
-            if (pumping || !MaySend()) return;
-            pumping = true;
+            if (isSendScheduled || !MaySend()) return;
+            isSendScheduled = true;
         }
         ThreadPool.UnsafeQueueUserWorkItem(static c => c.Send(), this, preferLocal: false);
     }
@@ -54,10 +54,10 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
             Transaction? transaction;
             lock (gate)
             {
-                transaction = MaySend() ? lanes.Take() : null;
+                transaction = MaySend() ? lanes.DequeueTransaction() : null;
                 if (transaction is null)
                 {
-                    pumping = false;
+                    isSendScheduled = false;
                     return;
                 }
                 inFlight++;
@@ -67,7 +67,7 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
     }
 
     private bool MaySend() =>
-        lanes.Waiting > 0 && inFlight < settings.MaxInFlight && (inFlight < FreeInFlight || lanes.Waiting >= settings.MaxOperations);
+        lanes.ReadyEventCount > 0 && inFlight < settings.MaxInFlight && (inFlight < BatchingThreshold || lanes.ReadyEventCount >= settings.MaxOperations);
 
     private async Task RunAsync(Transaction transaction)
     {
@@ -80,10 +80,10 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
         {
             inFlight--;
             for (var i = 0; i < outcomes.Length; i++)
-                foreach (var write in lanes.End(transaction.Parts[i], outcomes[i])) ended.Add((write, outcomes[i]));
+                foreach (var write in lanes.CompletePart(transaction.Parts[i], outcomes[i])) ended.Add((write, outcomes[i]));
         }
 
-        Pump();
+        ScheduleSend();
         foreach (var (write, reason) in ended)
             if (reason is null) write.Succeed();
             else

@@ -26,7 +26,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     public EtcdJournal(Config config)
     {
-        etcd = EtcdPersistence.Get(Context.System).Of(Self.Path.Name, config);
+        etcd = EtcdPersistence.Get(Context.System).GetAccess(Self.Path.Name, config);
         settings = JournalSettings.From(config, Self.Path.Name);
         var connection = etcd.Connection;
         var keys = etcd.Keys;
@@ -88,7 +88,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
     public override async Task<long> ReadHighestSequenceNrAsync(string persistenceId, long fromSequenceNr, CancellationToken cancellationToken)
     {
         // A restarting actor reads this while its last write may still be in flight.
-        await committer.IdleAsync(persistenceId).WaitAsync(cancellationToken);
+        await committer.WaitUntilIdleAsync(persistenceId).WaitAsync(cancellationToken);
         return await highest.ReadAsync(persistenceId, fromSequenceNr, cancellationToken);
     }
 
@@ -98,7 +98,7 @@ public sealed class EtcdJournal : AsyncWriteJournal
         var left = max;
         if (left <= 0) return;
 
-        await foreach (var page in reader.PagesAsync(persistenceId, fromSequenceNr, toSequenceNr))
+        await foreach (var page in reader.ReadPagesAsync(persistenceId, fromSequenceNr, toSequenceNr))
         {
             EtcdMetrics.ReplayedEvents.Add(page.Count);
             foreach (var stored in page)

@@ -12,15 +12,15 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int pageEvents, int pageSize)
 {
     // Start small, because one event can be a megabyte.
-    private const int FirstPage = 32;
-    private const int Growth = 4;
+    private const int InitialPageSize = 32;
+    private const int PageGrowthFactor = 4;
 
     /// <param name="from">The first sequence number; may be below the first that exists.</param>
     /// <param name="to">The last sequence number. If concurrent writes are possible, it must not exceed the highest stored one, or prefetched pages would miss events.</param>
-    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> PagesAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
+    public async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadPagesAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
     {
         using var stopAhead = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var size = Math.Min(FirstPage, pageEvents);
+        var size = Math.Min(InitialPageSize, pageEvents);
         var start = Math.Max(0, from);
         Task<RangeResponse>? ahead = null;
         try
@@ -28,8 +28,8 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
             while (start <= to)
             {
                 // Bound the range by sequence number, not by a limit: etcd would scan all keys up to the end of the stream.
-                var end = End(start, size, to);
-                var page = await FittingAsync(ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token), size);
+                var end = GetPageEnd(start, size, to);
+                var page = await TryAwaitPageAsync(ahead ?? ReadAsync(persistenceId, start, end, stopAhead.Token), size);
                 ahead = null;
                 if (page is null)
                 {
@@ -39,25 +39,25 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
 
                 if (page.Kvs.Count == 0)
                 {
-                    var next = await FirstFromAsync(persistenceId, end, stop);
-                    if (next is null || EtcdKeys.SequenceNr(next.Key) is var found && found > to)
+                    var next = await FindFirstEntryAsync(persistenceId, end, stop);
+                    if (next is null || EtcdKeys.ParseSequenceNr(next.Key) is var found && found > to)
                     {
-                        await foreach (var rest in ExpandAsync(persistenceId, from, to, Some(next), stop)) yield return rest;
+                        await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop)) yield return rest;
                         yield break;
                     }
                     start = found;
                     continue;
                 }
 
-                size = NextSize(size, page);
-                if (end <= to) ahead = ReadAsync(persistenceId, end, End(end, size, to), stopAhead.Token);
+                size = GetNextPageSize(size, page);
+                if (end <= to) ahead = ReadAsync(persistenceId, end, GetPageEnd(end, size, to), stopAhead.Token);
                 await foreach (var events in ExpandAsync(persistenceId, from, to, page.Kvs, stop)) yield return events;
 
                 // A large write that spans the upper bound has its key beyond the bound.
-                if (end > to && to < long.MaxValue && EtcdKeys.SequenceNr(page.Kvs[^1].Key) < to)
+                if (end > to && to < long.MaxValue && EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key) < to)
                 {
-                    var next = await FirstFromAsync(persistenceId, end, stop);
-                    await foreach (var rest in ExpandAsync(persistenceId, from, to, Some(next), stop)) yield return rest;
+                    var next = await FindFirstEntryAsync(persistenceId, end, stop);
+                    await foreach (var rest in ExpandAsync(persistenceId, from, to, SingleOrEmpty(next), stop)) yield return rest;
                 }
                 start = end;
             }
@@ -78,20 +78,20 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
             var entry = Parse(kv);
             if (entry.KindCase == Proto.Entry.KindOneofCase.Event)
             {
-                var sequenceNr = EtcdKeys.SequenceNr(kv.Key);
+                var sequenceNr = EtcdKeys.ParseSequenceNr(kv.Key);
                 if (sequenceNr >= from && sequenceNr <= to) events.Add(new StoredEvent(persistenceId, sequenceNr, entry.Event, kv.ModRevision));
             }
             else if (entry.KindCase == Proto.Entry.KindOneofCase.Large && entry.Large.First <= to && entry.Large.Last >= from)
             {
                 if (events.Count > 0) yield return events;
                 events = [];
-                await foreach (var some in LargeAsync(persistenceId, from, to, kv, entry.Large, stop)) yield return some;
+                await foreach (var some in ReadLargeWriteAsync(persistenceId, from, to, kv, entry.Large, stop)) yield return some;
             }
         }
         if (events.Count > 0) yield return events;
     }
 
-    private async IAsyncEnumerable<IReadOnlyList<StoredEvent>> LargeAsync(string persistenceId, long from, long to, KeyValue kv, Proto.Large large, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<IReadOnlyList<StoredEvent>> ReadLargeWriteAsync(string persistenceId, long from, long to, KeyValue kv, Proto.Large large, [EnumeratorCancellation] CancellationToken stop)
     {
         var parser = new LargeParser();
         var least = Math.Max(from, large.DeletedTo + 1);
@@ -101,7 +101,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
             if (chunk is null)
             {
                 // Either the write was deleted after its key was read, or a chunk is lost.
-                if (!await IsThereAsync(what, kv, stop)) yield break;
+                if (!await StillExistsAsync(what, kv, stop)) yield break;
                 throw new EtcdException(EtcdFault.Damaged, $"{what} failed: one of its {large.Chunks} chunks is missing under {keys.ChunksOfWrite(persistenceId, large.First, large.Write).ToStringUtf8()}. Restore etcd from a backup.");
             }
 
@@ -112,13 +112,13 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
     }
 
-    private async Task<bool> IsThereAsync(string what, KeyValue kv, CancellationToken stop)
+    private async Task<bool> StillExistsAsync(string what, KeyValue kv, CancellationToken stop)
     {
         var now = await connection.RangeAsync(what, new RangeRequest { Key = kv.Key, KeysOnly = true }, stop);
         return now.Kvs.Count == 1 && now.Kvs[0].CreateRevision == kv.CreateRevision;
     }
 
-    private async Task<KeyValue?> FirstFromAsync(string persistenceId, long sequenceNr, CancellationToken stop)
+    private async Task<KeyValue?> FindFirstEntryAsync(string persistenceId, long sequenceNr, CancellationToken stop)
     {
         var request = new RangeRequest { Key = keys.Event(persistenceId, sequenceNr), RangeEnd = keys.EndOfEvents(persistenceId), Limit = 1 };
         var answer = await connection.RangeAsync($"Replaying '{persistenceId}'", request, stop);
@@ -130,7 +130,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
             $"Replaying '{persistenceId}'", new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) }, stop);
 
     /// <returns>Null if the page may be too large to read in one request.</returns>
-    private static async Task<RangeResponse?> FittingAsync(Task<RangeResponse> page, int size)
+    private static async Task<RangeResponse?> TryAwaitPageAsync(Task<RangeResponse> page, int size)
     {
         try
         {
@@ -142,10 +142,10 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
     }
 
-    private int NextSize(int size, RangeResponse page)
+    private int GetNextPageSize(int size, RangeResponse page)
     {
         var each = Math.Max(1, page.CalculateSize() / page.Kvs.Count);
-        return Math.Clamp(Math.Min(pageSize / each, size * Growth), 1, pageEvents);
+        return Math.Clamp(Math.Min(pageSize / each, size * PageGrowthFactor), 1, pageEvents);
     }
 
     private Proto.Entry Parse(KeyValue kv)
@@ -163,11 +163,11 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
     }
 
     // The exclusive end of a page, at most one past the upper bound.
-    private static long End(long start, int size, long to)
+    private static long GetPageEnd(long start, int size, long to)
     {
         if (to - start >= size) return start + size;
         return to == long.MaxValue ? to : to + 1;
     }
 
-    private static KeyValue[] Some(KeyValue? kv) => kv is null ? [] : [kv];
+    private static KeyValue[] SingleOrEmpty(KeyValue? kv) => kv is null ? [] : [kv];
 }

@@ -15,23 +15,23 @@ internal sealed class EventSerializer(ExtendedActorSystem system, EtcdKeys keys,
     public void AddRecords(AtomicWrite write, List<EventRecord> records)
     {
         var events = (IReadOnlyList<IPersistentRepresentation>)write.Payload;
-        for (var i = 0; i < events.Count; i++) records.Add(Record(events[i], i == events.Count - 1));
+        for (var i = 0; i < events.Count; i++) records.Add(ToRecord(events[i], i == events.Count - 1));
     }
 
     public IPersistentRepresentation ToRepresentation(in StoredEvent stored)
     {
         var e = stored.Event;
-        var payload = system.Serialization.Deserialize(Bytes(e.Payload), e.Serializer, e.Manifest);
+        var payload = system.Serialization.Deserialize(GetBytes(e.Payload), e.Serializer, e.Manifest);
         return new Persistent(payload, stored.SequenceNr, stored.PersistenceId, e.AdapterManifest, isDeleted: false, ActorRefs.NoSender, e.Writer, e.Timestamp);
     }
 
     /// <summary>Returns the bytes, without copying if they span their entire backing array.</summary>
-    public static byte[] Bytes(ByteString bytes) =>
+    public static byte[] GetBytes(ByteString bytes) =>
         System.Runtime.InteropServices.MemoryMarshal.TryGetArray(bytes.Memory, out var array) && array.Offset == 0 && array.Count == array.Array!.Length
             ? array.Array
             : bytes.ToByteArray();
 
-    private EventRecord Record(IPersistentRepresentation representation, bool ends)
+    private EventRecord ToRecord(IPersistentRepresentation representation, bool endsAtomicWrite)
     {
         var payload = representation.Payload;
         var tags = NoTags;
@@ -50,6 +50,6 @@ internal sealed class EventSerializer(ExtendedActorSystem system, EtcdKeys keys,
         };
         entry.Tags.AddRange(tags);
         var value = new Proto.Entry { Event = entry }.ToByteString();
-        return new EventRecord(representation.SequenceNr, keys.Event(representation.PersistenceId, representation.SequenceNr), value, tags, ends);
+        return new EventRecord(representation.SequenceNr, keys.Event(representation.PersistenceId, representation.SequenceNr), value, tags, endsAtomicWrite);
     }
 }

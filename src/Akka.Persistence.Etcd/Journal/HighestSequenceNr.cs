@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Journal;
 /// <summary>Finds the last key of a stream without reading the stream. Asking etcd for it would sort the whole range, but counting is cheap. The first sequence number plus the count, less one, is at most the highest, so the search jumps there.</summary>
 internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys)
 {
-    private const int Page = 1000;
+    private const int PageSize = 1000;
     private const int MaxJumps = 4;
 
     /// <param name="hint">A likely lower bound for the highest sequence number.</param>
@@ -22,7 +22,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
                 Key = keys.Event(persistenceId, from),
                 RangeEnd = keys.EndOfEvents(persistenceId),
                 KeysOnly = true,
-                Limit = Page,
+                Limit = PageSize,
             };
             // Jumping makes little progress if sequence numbers have wide gaps, so fall back to sorting in etcd.
             var sorted = jumps == MaxJumps;
@@ -35,9 +35,9 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
                 from = 0;
                 continue;
             }
-            if (sorted || !page.More) return EtcdKeys.SequenceNr(page.Kvs[^1].Key);
+            if (sorted || !page.More) return EtcdKeys.ParseSequenceNr(page.Kvs[^1].Key);
 
-            from = EtcdKeys.SequenceNr(page.Kvs[0].Key) + page.Count - 1;
+            from = EtcdKeys.ParseSequenceNr(page.Kvs[0].Key) + page.Count - 1;
         }
     }
 }

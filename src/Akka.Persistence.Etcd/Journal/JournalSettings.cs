@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Journal;
 internal sealed record JournalSettings
 {
     public const string Section = "akka.persistence.journal.etcd";
-    private const int LeastChunk = 16 * 1024;
+    private const int MinChunkSize = 16 * 1024;
 
     public required string Serializer { get; init; }
     public required int MaxOperations { get; init; }
@@ -31,12 +31,12 @@ internal sealed record JournalSettings
         return new JournalSettings
         {
             Serializer = whole.GetString("serializer"),
-            MaxOperations = ConfigCheck.Between(whole, path, "max-operations", 8, 100_000),
-            MaxTransactionSize = ConfigCheck.Size(whole, path, "max-transaction-size", LeastChunk),
-            MaxInFlight = ConfigCheck.Between(whole, path, "max-in-flight", 1, 64),
-            ChunkSize = ConfigCheck.Size(whole, path, "chunk-size", LeastChunk),
-            ReplayPageEvents = ConfigCheck.Between(whole, path, "replay-page-events", 1, 100_000),
-            ReplayPageSize = ConfigCheck.Size(whole, path, "replay-page-size", LeastChunk),
+            MaxOperations = ConfigCheck.GetIntInRange(whole, path, "max-operations", 8, 100_000),
+            MaxTransactionSize = ConfigCheck.GetSize(whole, path, "max-transaction-size", MinChunkSize),
+            MaxInFlight = ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64),
+            ChunkSize = ConfigCheck.GetSize(whole, path, "chunk-size", MinChunkSize),
+            ReplayPageEvents = ConfigCheck.GetIntInRange(whole, path, "replay-page-events", 1, 100_000),
+            ReplayPageSize = ConfigCheck.GetSize(whole, path, "replay-page-size", MinChunkSize),
         };
     }
 }

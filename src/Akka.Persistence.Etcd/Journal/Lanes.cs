@@ -7,18 +7,18 @@ internal sealed class Lanes(JournalSettings settings)
     private readonly Queue<Lane> ready = new();
 
     /// <summary>The last failed writer of each persistence id. Its later writes must fail too, or they would leave a gap.</summary>
-    private readonly Dictionary<string, string> failed = [];
+    private readonly Dictionary<string, string> failedWriters = [];
 
     /// <summary>The number of events that are ready to send.</summary>
-    public int Waiting { get; private set; }
+    public int ReadyEventCount { get; private set; }
 
     /// <returns>False if an earlier write of this writer failed, in which case this one must fail too.</returns>
-    public bool Add(Write write)
+    public bool TryAdd(Write write)
     {
-        if (failed.TryGetValue(write.PersistenceId, out var writer))
+        if (failedWriters.TryGetValue(write.PersistenceId, out var writer))
         {
             if (writer == write.Writer) return false;
-            failed.Remove(write.PersistenceId);
+            failedWriters.Remove(write.PersistenceId);
         }
 
         if (!lanes.TryGetValue(write.PersistenceId, out var lane)) lanes.Add(write.PersistenceId, lane = new Lane());
@@ -28,7 +28,7 @@ internal sealed class Lanes(JournalSettings settings)
     }
 
     /// <summary>Builds the next transaction, or returns null if nothing is ready to send.</summary>
-    public Transaction? Take()
+    public Transaction? DequeueTransaction()
     {
         if (ready.Count == 0) return null;
 
@@ -36,14 +36,14 @@ internal sealed class Lanes(JournalSettings settings)
         while (ready.Count > 0 && !transaction.IsFull && transaction.TryAdd(ready.Peek().Writes.Peek()))
         {
             var lane = ready.Dequeue();
-            Waiting -= Left(lane);
+            ReadyEventCount -= CountUncommittedEvents(lane);
         }
         return transaction;
     }
 
     /// <summary>Records the result of a part and releases its lane.</summary>
     /// <returns>The finished writes, which the caller must complete or fail.</returns>
-    public IEnumerable<Write> End(Part part, Exception? reason)
+    public IEnumerable<Write> CompletePart(Part part, Exception? reason)
     {
         var write = part.Write;
         var lane = lanes[write.PersistenceId];
@@ -60,7 +60,7 @@ internal sealed class Lanes(JournalSettings settings)
         List<Write> ended = [lane.Writes.Dequeue()];
         if (reason is not null)
         {
-            failed[write.PersistenceId] = write.Writer;
+            failedWriters[write.PersistenceId] = write.Writer;
             while (lane.Writes.TryPeek(out var next) && next.Writer == write.Writer) ended.Add(lane.Writes.Dequeue());
         }
 
@@ -74,17 +74,17 @@ internal sealed class Lanes(JournalSettings settings)
     }
 
     /// <summary>Completes when the persistence id has no pending or in-flight write.</summary>
-    public Task Idle(string persistenceId) =>
+    public Task WaitUntilIdleAsync(string persistenceId) =>
         lanes.TryGetValue(persistenceId, out var lane)
             ? (lane.Idle ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously)).Task
             : Task.CompletedTask;
 
-    private static int Left(Lane lane) => lane.Writes.Peek() is { } write ? write.Records.Count - write.Committed : 0;
+    private static int CountUncommittedEvents(Lane lane) => lane.Writes.Peek() is { } write ? write.Records.Count - write.Committed : 0;
 
     private void MakeReady(Lane lane)
     {
         ready.Enqueue(lane);
-        Waiting += Left(lane);
+        ReadyEventCount += CountUncommittedEvents(lane);
     }
 
     private sealed class Lane

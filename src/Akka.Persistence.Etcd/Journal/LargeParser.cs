@@ -13,7 +13,7 @@ internal sealed class LargeParser
     public IEnumerable<(long SequenceNr, Proto.Entry Entry)> Feed(ByteString chunk)
     {
         Append(chunk.Span);
-        while (TryHeader(out var sequenceNr, out var length, out var at) && end - at >= length)
+        while (TryReadHeader(out var sequenceNr, out var length, out var at) && end - at >= length)
         {
             var entry = Proto.Entry.Parser.ParseFrom(buffer, at, length);
             start = at + length;
@@ -39,17 +39,17 @@ internal sealed class LargeParser
         end += bytes.Length;
     }
 
-    private bool TryHeader(out long sequenceNr, out int length, out int at)
+    private bool TryReadHeader(out long sequenceNr, out int length, out int at)
     {
         at = start;
         length = 0;
-        if (!TryVarint(ref at, out sequenceNr) || !TryVarint(ref at, out var number)) return false;
+        if (!TryReadVarint(ref at, out sequenceNr) || !TryReadVarint(ref at, out var number)) return false;
 
         length = checked((int)number);
         return true;
     }
 
-    private bool TryVarint(ref int at, out long number)
+    private bool TryReadVarint(ref int at, out long number)
     {
         number = 0;
         for (var shift = 0; at < end; shift += 7)

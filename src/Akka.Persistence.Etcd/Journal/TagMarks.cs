@@ -5,7 +5,7 @@ namespace Akka.Persistence.Etcd.Journal;
 /// <summary>Caches which (persistence id, tag) marker keys this process has written, to avoid rewriting them.</summary>
 internal sealed class TagMarks
 {
-    private const int Max = 50_000;
+    private const int MaxEntries = 50_000;
     private readonly ConcurrentDictionary<(string PersistenceId, string Tag), byte> known = new();
 
     public bool Has(string persistenceId, string tag) => known.ContainsKey((persistenceId, tag));
@@ -13,7 +13,7 @@ internal sealed class TagMarks
     public void Add(string persistenceId, IEnumerable<string> tags)
     {
         // An evicted marker is written again, which is harmless.
-        if (known.Count > Max) known.Clear();
+        if (known.Count > MaxEntries) known.Clear();
         foreach (var tag in tags) known.TryAdd((persistenceId, tag), 0);
     }
 

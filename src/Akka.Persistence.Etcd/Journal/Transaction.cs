@@ -18,7 +18,7 @@ internal sealed class Transaction(JournalSettings settings)
     /// <summary>Whether the only part is an atomic write that exceeds the transaction limits.</summary>
     public bool IsLarge { get; private set; }
 
-    public int Events { get; private set; }
+    public int EventCount { get; private set; }
 
     /// <summary>The approximate size of the keys and values.</summary>
     public long Bytes { get; private set; }
@@ -33,7 +33,7 @@ internal sealed class Transaction(JournalSettings settings)
         var to = from;
         while (to < write.Records.Count)
         {
-            var (end, cost, size) = Measure(write, to);
+            var (end, cost, size) = MeasureAtomicWrite(write, to);
             if (operations + cost > settings.MaxOperations || Bytes + size > settings.MaxTransactionSize)
             {
                 if (parts.Count > 0 || to > from) break;
@@ -47,35 +47,35 @@ internal sealed class Transaction(JournalSettings settings)
         if (to == from) return false;
 
         parts.Add(new Part(write, from, to));
-        Events += to - from;
+        EventCount += to - from;
         return true;
     }
 
-    /// <summary>Builds a request that creates the parts' keys, provided that every part passes its <see cref="Fence"/>.</summary>
-    public static TxnRequest Request(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
+    /// <summary>Builds a request that creates the parts' keys, provided that every part passes its <see cref="CreateFence"/>.</summary>
+    public static TxnRequest BuildRequest(IReadOnlyList<Part> parts, EtcdKeys keys, TagMarks marks)
     {
         var request = new TxnRequest();
         request.Compare.Capacity = parts.Count;
         var index = 0;
         foreach (var part in parts)
         {
-            request.Compare.Add(Fence(part, keys));
-            if (part.From == 0 && part.Write.Lists) Put(request, keys.PersistenceId(part.Write.PersistenceId), ByteString.Empty);
+            request.Compare.Add(CreateFence(part, keys));
+            if (part.From == 0 && part.Write.RegistersPersistenceId) AddPut(request, keys.PersistenceId(part.Write.PersistenceId), ByteString.Empty);
             for (var i = part.From; i < part.To; i++, index++)
             {
                 var record = part.Write.Records[i];
-                Put(request, record.Key, record.Value);
+                AddPut(request, record.Key, record.Value);
                 foreach (var tag in record.Tags)
-                    Put(request, keys.Tag(tag, part.Write.PersistenceId, record.SequenceNr), new Proto.Tagged { Index = index }.ToByteString());
+                    AddPut(request, keys.Tag(tag, part.Write.PersistenceId, record.SequenceNr), new Proto.Tagged { Index = index }.ToByteString());
             }
-            foreach (var tag in Tags(part).Where(t => !marks.Has(part.Write.PersistenceId, t)))
-                Put(request, keys.TagMark(part.Write.PersistenceId, tag), ByteString.Empty);
+            foreach (var tag in GetTags(part).Where(t => !marks.Has(part.Write.PersistenceId, t)))
+                AddPut(request, keys.TagMark(part.Write.PersistenceId, tag), ByteString.Empty);
         }
         return request;
     }
 
     /// <summary>Requires that no key exists from the first free sequence number on. Only one of two competing writers can pass, even after all events were deleted.</summary>
-    public static Compare Fence(Part part, EtcdKeys keys) => new()
+    public static Compare CreateFence(Part part, EtcdKeys keys) => new()
     {
         Key = keys.Event(part.Write.PersistenceId, part.FirstFree),
         RangeEnd = keys.EndOfEvents(part.Write.PersistenceId),
@@ -85,7 +85,7 @@ internal sealed class Transaction(JournalSettings settings)
     };
 
     /// <summary>The distinct tags of a part, usually none.</summary>
-    public static IEnumerable<string> Tags(Part part)
+    public static IEnumerable<string> GetTags(Part part)
     {
         HashSet<string>? tags = null;
         for (var i = part.From; i < part.To; i++)
@@ -93,12 +93,12 @@ internal sealed class Transaction(JournalSettings settings)
         return tags ?? (IEnumerable<string>)[];
     }
 
-    public static void Put(TxnRequest request, ByteString key, ByteString value) =>
+    public static void AddPut(TxnRequest request, ByteString key, ByteString value) =>
         request.Success.Add(new RequestOp { RequestPut = new PutRequest { Key = key, Value = value } });
 
-    private static (int End, int Operations, long Bytes) Measure(Write write, int from)
+    private static (int End, int Operations, long Bytes) MeasureAtomicWrite(Write write, int from)
     {
-        var (operations, bytes, end) = (from == 0 && write.Lists ? 1 : 0, 0L, from);
+        var (operations, bytes, end) = (from == 0 && write.RegistersPersistenceId ? 1 : 0, 0L, from);
         bool ends;
         do
         {

@@ -14,7 +14,7 @@ internal sealed class Write(string persistenceId, string writer, List<EventRecor
     public long FirstFree { get; } = firstFree;
 
     /// <summary>Whether the first transaction also puts the index key of the persistence id.</summary>
-    public bool Lists => FirstFree == 1;
+    public bool RegistersPersistenceId => FirstFree == 1;
 
     /// <summary>The number of records committed so far.</summary>
     public int Committed { get; set; }

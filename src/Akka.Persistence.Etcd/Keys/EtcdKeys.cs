@@ -39,16 +39,16 @@ internal sealed class EtcdKeys(string prefix)
 
     /// <summary>s/{pid}/{first sequence number}/{write}/{number}: a chunk of a large write.</summary>
     public ByteString Chunk(string persistenceId, long firstSequenceNr, string write, int number) =>
-        Key($"{prefix}s/{Escape(persistenceId)}/{Number(firstSequenceNr)}/{write}/{number:D6}");
+        Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/{write}/{number:D6}");
 
     public ByteString ChunksOfWrite(string persistenceId, long firstSequenceNr, string write) =>
-        Key($"{prefix}s/{Escape(persistenceId)}/{Number(firstSequenceNr)}/{write}/");
+        Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/{write}/");
 
-    public ByteString Chunks(string persistenceId, long firstSequenceNr) => Key($"{prefix}s/{Escape(persistenceId)}/{Number(firstSequenceNr)}/");
+    public ByteString Chunks(string persistenceId, long firstSequenceNr) => Key($"{prefix}s/{Escape(persistenceId)}/{FormatSequenceNr(firstSequenceNr)}/");
 
     /// <summary>t/{tag}/{pid}/{sequence number}: the tag index. A large write has one key per tag, at its last sequence number.</summary>
     public ByteString Tag(string tag, string persistenceId, long sequenceNr) =>
-        Key($"{prefix}t/{Escape(tag)}/{Escape(persistenceId)}/{Number(sequenceNr)}");
+        Key($"{prefix}t/{Escape(tag)}/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
 
     public ByteString Tag(string tag) => Key($"{prefix}t/{Escape(tag)}/");
 
@@ -58,18 +58,18 @@ internal sealed class EtcdKeys(string prefix)
     public ByteString TagMarks(string persistenceId) => Key($"{prefix}m/{Escape(persistenceId)}/");
 
     /// <summary>n/{pid}/{sequence number}: the index entry of a snapshot.</summary>
-    public ByteString Snapshot(string persistenceId, long sequenceNr) => Key($"{prefix}n/{Escape(persistenceId)}/{Number(sequenceNr)}");
+    public ByteString Snapshot(string persistenceId, long sequenceNr) => Key($"{prefix}n/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}");
 
     public ByteString EndOfSnapshots(string persistenceId) => Key($"{prefix}n/{Escape(persistenceId)}0");
 
     /// <summary>c/{pid}/{sequence number}/{write}/{number}: a chunk of a snapshot.</summary>
     public ByteString SnapshotChunk(string persistenceId, long sequenceNr, string write, int number) =>
-        Key($"{prefix}c/{Escape(persistenceId)}/{Number(sequenceNr)}/{write}/{number:D6}");
+        Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/{write}/{number:D6}");
 
-    public ByteString SnapshotChunks(string persistenceId, long sequenceNr) => Key($"{prefix}c/{Escape(persistenceId)}/{Number(sequenceNr)}/");
+    public ByteString SnapshotChunks(string persistenceId, long sequenceNr) => Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/");
 
     public ByteString SnapshotChunksOfWrite(string persistenceId, long sequenceNr, string write) =>
-        Key($"{prefix}c/{Escape(persistenceId)}/{Number(sequenceNr)}/{write}/");
+        Key($"{prefix}c/{Escape(persistenceId)}/{FormatSequenceNr(sequenceNr)}/{write}/");
 
     public ByteString EndOfSnapshotChunks(string persistenceId) => Key($"{prefix}c/{Escape(persistenceId)}0");
 
@@ -88,20 +88,20 @@ internal sealed class EtcdKeys(string prefix)
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
     /// <summary>The sequence number in a key of <see cref="Event"/>, <see cref="Tag(string,string,long)"/> or <see cref="Snapshot"/>.</summary>
-    public static long SequenceNr(ByteString key) => long.Parse(key.Span[^Digits..], NumberStyles.None, CultureInfo.InvariantCulture);
+    public static long ParseSequenceNr(ByteString key) => long.Parse(key.Span[^Digits..], NumberStyles.None, CultureInfo.InvariantCulture);
 
     /// <summary>The persistence id in a key of <see cref="PersistenceId"/>.</summary>
-    public string PersistenceIdOf(ByteString key) => Unescape(key.ToStringUtf8()[(prefix.Length + 2)..]);
+    public string ParsePersistenceId(ByteString key) => Unescape(key.ToStringUtf8()[(prefix.Length + 2)..]);
 
     /// <summary>The tag in a key of <see cref="TagMark"/>.</summary>
-    public static string TagOf(ByteString key)
+    public static string ParseTag(ByteString key)
     {
         var text = key.ToStringUtf8();
         return Unescape(text[(text.LastIndexOf('/') + 1)..]);
     }
 
     /// <summary>The persistence id in a key of <see cref="Event"/> or <see cref="Tag(string,string,long)"/>.</summary>
-    public static string PersistenceIdBeforeLast(ByteString key)
+    public static string ParseEventPersistenceId(ByteString key)
     {
         var parts = key.ToStringUtf8().Split('/');
         return Unescape(parts[^2]);
@@ -120,7 +120,7 @@ internal sealed class EtcdKeys(string prefix)
 
     internal static string Unescape(string name) => name.Contains('%') ? Uri.UnescapeDataString(name) : name;
 
-    private static string Number(long sequenceNr) => sequenceNr.ToString("D19", CultureInfo.InvariantCulture);
+    private static string FormatSequenceNr(long sequenceNr) => sequenceNr.ToString("D19", CultureInfo.InvariantCulture);
 
     private static ByteString Key(string text) => ByteString.CopyFromUtf8(text);
 }

@@ -13,12 +13,12 @@ public sealed class EtcdLease : Coordination.Lease
     /// <summary>The configuration path that selects this lease implementation.</summary>
     internal const string Path = "akka.coordination.lease.etcd";
 
-    private const int MaxTurns = 5;
+    private const int MaxPutAttempts = 5;
 
     private readonly LeaseCalls calls;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
-    private readonly SemaphoreSlim turn = new(1);
+    private readonly SemaphoreSlim operationLock = new(1);
 
     private HeldLease? held;
     private Action<Exception?>? onLost;
@@ -38,7 +38,7 @@ public sealed class EtcdLease : Coordination.Lease
             throw new ArgumentException(
                 $"heartbeat-timeout of lease '{settings.LeaseName}' is {TimeToLive.TotalSeconds} s: etcd requires "
                 + "whole seconds, at least 2.", nameof(settings));
-        var access = etcd.Of(Path, settings.LeaseConfig);
+        var access = etcd.GetAccess(Path, settings.LeaseConfig);
         calls = new LeaseCalls(access.Connection, access.Keys.Lease(settings.LeaseName), settings.LeaseName, settings.OwnerName);
         (this.log, this.clock) = (log, clock);
     }
@@ -51,9 +51,9 @@ public sealed class EtcdLease : Coordination.Lease
     /// <inheritdoc/>
     /// <exception cref="LeaseTimeoutException">etcd did not answer within <c>lease-operation-timeout</c>.</exception>
     /// <exception cref="LeaseException">etcd rejected the request.</exception>
-    public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => InTurnAsync("acquired", async stop =>
+    public override Task<bool> Acquire(Action<Exception> leaseLostCallback) => RunExclusivelyAsync("acquired", async stop =>
     {
-        if (held is not { IsCertain: true }) return await AcquireAsync(leaseLostCallback!, stop);
+        if (held is not { IsValid: true }) return await AcquireAsync(leaseLostCallback!, stop);
         onLost = leaseLostCallback!;
         return true;
     });
@@ -61,47 +61,47 @@ public sealed class EtcdLease : Coordination.Lease
     /// <summary>Releases the lease, so that another owner can acquire it immediately. Also returns true if it was not held.</summary>
     /// <exception cref="LeaseTimeoutException">etcd did not respond in time. The lease is no longer held, and becomes available after its time-to-live.</exception>
     /// <exception cref="LeaseException">etcd rejected the request.</exception>
-    public override Task<bool> Release() => InTurnAsync("released", async stop =>
+    public override Task<bool> Release() => RunExclusivelyAsync("released", async stop =>
     {
-        EndHolding();
+        StopRenewing();
         if (lastGranted is { } granted) await calls.RevokeAsync("Release", granted, stop);
         lastGranted = null;
         return true;
     });
 
     /// <inheritdoc/>
-    public override bool CheckLease() => Volatile.Read(ref held) is { IsCertain: true };
+    public override bool CheckLease() => Volatile.Read(ref held) is { IsValid: true };
 
     private async Task<bool> AcquireAsync(Action<Exception?> callback, CancellationToken stop)
     {
-        EndHolding();
-        var holder = await calls.HolderAsync(stop);
+        StopRenewing();
+        var holder = await calls.GetHolderAsync(stop);
         if (holder is not null && !calls.IsOwn(holder)) return false;
 
-        var asked = HoldingTime.Now(clock);
+        var asked = LeaseValidity.Now(clock);
         var lease = await calls.GrantAsync(TimeToLive, stop);
         lastGranted = lease.ID;
-        var time = new HoldingTime(clock, TimeSpan.FromSeconds(lease.TTL), asked);
-        if (!await PutAsync(holder, lease.ID, stop))
+        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(lease.TTL), asked);
+        if (!await TryClaimKeyAsync(holder, lease.ID, stop))
         {
             await calls.RevokeAsync("Acquire", lease.ID, stop);
             lastGranted = null;
             return false;
         }
 
-        if (time.IsOver) throw new LeaseTimeoutException(
+        if (time.IsExpired) throw new LeaseTimeoutException(
             $"Lease '{Settings.LeaseName}' may already have expired: etcd took longer than its time-to-live of {lease.TTL} s to grant it.");
         onLost = callback;
-        var holding = new HeldLease(lease.ID, calls, time, clock, log, Lost);
+        var holding = new HeldLease(lease.ID, calls, time, clock, log, HandleLoss);
         Volatile.Write(ref held, holding);
         holding.Start();
         return true;
     }
 
     // A key with the same owner predates a restart. Take it over and revoke its etcd lease.
-    private async Task<bool> PutAsync(KeyValue? seen, long leaseId, CancellationToken stop)
+    private async Task<bool> TryClaimKeyAsync(KeyValue? seen, long leaseId, CancellationToken stop)
     {
-        for (var attempt = 0; attempt < MaxTurns; attempt++)
+        for (var attempt = 0; attempt < MaxPutAttempts; attempt++)
         {
             if (await calls.PutAsync(seen, leaseId, stop) is not { } now)
             {
@@ -116,13 +116,13 @@ public sealed class EtcdLease : Coordination.Lease
         return false;
     }
 
-    private void EndHolding()
+    private void StopRenewing()
     {
         held?.Dispose();
         Volatile.Write(ref held, null);
     }
 
-    private void Lost(HeldLease lost, Exception? cause)
+    private void HandleLoss(HeldLease lost, Exception? cause)
     {
         if (Interlocked.CompareExchange(ref held, null, lost) != lost) return;
         log.Warning(
@@ -139,20 +139,20 @@ public sealed class EtcdLease : Coordination.Lease
         }
     }
 
-    private async Task<bool> InTurnAsync(string done, Func<CancellationToken, Task<bool>> work)
+    private async Task<bool> RunExclusivelyAsync(string done, Func<CancellationToken, Task<bool>> work)
     {
         var timeout = Settings.TimeoutSettings.OperationTimeout;
         using var late = new CancellationTokenSource(timeout, clock);
         try
         {
-            await turn.WaitAsync(late.Token);
+            await operationLock.WaitAsync(late.Token);
             try
             {
                 return await work(late.Token);
             }
             finally
             {
-                turn.Release();
+                operationLock.Release();
             }
         }
         catch (Exception e) when (late.IsCancellationRequested && e is OperationCanceledException or RpcException)

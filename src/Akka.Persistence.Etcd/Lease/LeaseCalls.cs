@@ -11,16 +11,16 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
 {
     private readonly ByteString value = ByteString.CopyFromUtf8(owner);
 
-    private string What(string verb) => $"{verb} of lease '{name}' by '{owner}'";
+    private string DescribeCall(string verb) => $"{verb} of lease '{name}' by '{owner}'";
 
     /// <summary>Reads the lease's key. Null if the lease has no holder.</summary>
-    public async Task<KeyValue?> HolderAsync(CancellationToken stop) =>
-        (await connection.RangeAsync(What("Acquire"), new RangeRequest { Key = key }, stop)).Kvs.FirstOrDefault();
+    public async Task<KeyValue?> GetHolderAsync(CancellationToken stop) =>
+        (await connection.RangeAsync(DescribeCall("Acquire"), new RangeRequest { Key = key }, stop)).Kvs.FirstOrDefault();
 
     public bool IsOwn(KeyValue holder) => holder.Value == value;
 
     public Task<LeaseGrantResponse> GrantAsync(TimeSpan timeToLive, CancellationToken stop) => connection.CallAsync(
-        What("Acquire"), (e, o) => e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o), stop);
+        DescribeCall("Acquire"), (e, o) => e.Lease.LeaseGrantAsync(new LeaseGrantRequest { TTL = (long)Math.Ceiling(timeToLive.TotalSeconds) }, o), stop);
 
     /// <summary>Writes the owner to the key if it is unchanged since <paramref name="seen"/> (compare-and-swap).</summary>
     /// <param name="seen">The previously read entry, or null if there was none.</param>
@@ -33,7 +33,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
             Success = { new RequestOp { RequestPut = new PutRequest { Key = key, Value = value, Lease = leaseId } } },
             Failure = { new RequestOp { RequestRange = new RangeRequest { Key = key } } },
         };
-        var answer = await connection.TxnAsync(What("Acquire"), request, stop);
+        var answer = await connection.TxnAsync(DescribeCall("Acquire"), request, stop);
         if (answer.Succeeded) return null;
         var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
 
@@ -47,7 +47,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
     {
         try
         {
-            await connection.CallAsync(What(verb), (e, o) => e.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leaseId }, o), stop);
+            await connection.CallAsync(DescribeCall(verb), (e, o) => e.Lease.LeaseRevokeAsync(new LeaseRevokeRequest { ID = leaseId }, o), stop);
         }
         catch (EtcdException e) when (e.InnerException is RpcException { StatusCode: StatusCode.NotFound })
         {
@@ -78,13 +78,13 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         {
             connection.Suspect(endpoint);
             if (EtcdFaults.IsStaleToken(e)) connection.ForgetToken(options.Headers);
-            throw connection.Describe(What("Keep-alive"), endpoint, e);
+            throw connection.Describe(DescribeCall("Keep-alive"), endpoint, e);
         }
         catch (OperationCanceledException e)
         {
             connection.Suspect(endpoint);
             throw new EtcdException(EtcdFault.TimedOut,
-                $"{What("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.", e);
+                $"{DescribeCall("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.", e);
         }
     }
 }

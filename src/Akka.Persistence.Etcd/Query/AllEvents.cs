@@ -12,7 +12,7 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class AllEvents(
     EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
 {
-    private const string What = "Reading all events";
+    private const string OperationName = "Reading all events";
 
     private readonly JournalIndex index = new(connection, keys, settings.TagBuffer);
     private readonly EntryValues values = new(connection, keys, settings);
@@ -20,17 +20,17 @@ internal sealed class AllEvents(
     /// <summary>Reads the events that exist when the query starts.</summary>
     public async IAsyncEnumerable<EventEnvelope> CurrentAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
-        await foreach (var (envelope, _) in PassesAsync(await AfterAsync(offset, stop), stop))
+        await foreach (var (envelope, _) in ReadExistingAsync(await ResolveOffsetAsync(offset, stop), stop))
             if (envelope is not null) yield return envelope;
     }
 
     /// <summary>Reads the existing events, then each new one.</summary>
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
-        for (var after = await AfterAsync(offset, stop); ;)
+        for (var after = await ResolveOffsetAsync(offset, stop); ;)
         {
             var through = 0L;
-            await foreach (var (envelope, revision) in PassesAsync(after, stop))
+            await foreach (var (envelope, revision) in ReadExistingAsync(after, stop))
             {
                 if (envelope is not null) yield return envelope;
                 through = revision;
@@ -38,8 +38,8 @@ internal sealed class AllEvents(
 
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
             using var watch = new KeyWatch(connection, "Watching all events", keys.Events, EtcdKeys.EndOf(keys.Events), through + 1, log, clock);
-            while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
-                foreach (var (entry, value) in JournalEntry.Of(news.Puts).Where(e => e.Entry.Offset > after))
+            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
+                foreach (var (entry, value) in JournalEntry.FromPuts(news.Puts).Where(e => e.Entry.Offset > after))
                 {
                     await foreach (var envelope in ExpandAsync(entry, [value], after, stop)) yield return envelope;
                     after = entry.Offset;
@@ -47,17 +47,17 @@ internal sealed class AllEvents(
         }
     }
 
-    private ValueTask<long> AfterAsync(Offset offset, CancellationToken stop) =>
-        Offsets.AfterAsync(offset, count => index.BeforeLastAsync(count, stop), settings.TagBuffer);
+    private ValueTask<long> ResolveOffsetAsync(Offset offset, CancellationToken stop) =>
+        Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
 
     /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
-    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> PassesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var (through, isAll) = (0L, false);
         while (!isAll)
         {
-            (var entries, through, isAll) = await index.FirstAsync(after, through, stop);
-            await foreach (var (i, found) in values.ReadAsync(What, [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
+            (var entries, through, isAll) = await index.ReadNextAsync(after, through, stop);
+            await foreach (var (i, found) in values.ReadAsync(OperationName, [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
                 await foreach (var envelope in ExpandAsync(entries[i], found, after, stop)) yield return (envelope, through);
             if (entries.Count > 0) after = entries[^1].Offset;
         }
@@ -73,7 +73,7 @@ internal sealed class AllEvents(
             {
                 var offset = entry.Offset - (entry.SequenceNr - stored.SequenceNr);
                 if (offset <= after) continue;
-                foreach (var envelope in envelopes.Of(stored, offset)) yield return envelope;
+                foreach (var envelope in envelopes.Create(stored, offset)) yield return envelope;
             }
     }
 }

@@ -9,13 +9,13 @@ namespace Akka.Persistence.Etcd.Query;
 /// <summary>Reads the journal entries that an index refers to, in batches sized to about one page, because event sizes vary.</summary>
 internal sealed class EntryValues(EtcdConnection connection, EtcdKeys keys, ReadSettings settings)
 {
-    private const int FirstStep = 16;
+    private const int InitialBatchSize = 16;
 
     /// <returns>Each entry's position in the list and its key-value pair, which is absent if it was deleted after the index was read.</returns>
     public async IAsyncEnumerable<(int Index, IReadOnlyList<KeyValue> Found)> ReadAsync(
         string what, IReadOnlyList<(string PersistenceId, long SequenceNr)> entries, [EnumeratorCancellation] CancellationToken stop)
     {
-        var step = Math.Min(FirstStep, settings.MaxOperations);
+        var step = Math.Min(InitialBatchSize, settings.MaxOperations);
         for (var at = 0; at < entries.Count;)
         {
             var request = new TxnRequest();

@@ -8,7 +8,7 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class Envelopes(EventSerializer serializer, EventAdapters adapters)
 {
     /// <returns>Usually one envelope. An adapter may produce none or several, which share the offset.</returns>
-    public IEnumerable<EventEnvelope> Of(StoredEvent stored, long offset)
+    public IEnumerable<EventEnvelope> Create(StoredEvent stored, long offset)
     {
         var representation = serializer.ToRepresentation(stored);
         var tags = stored.Event.Tags.ToArray();

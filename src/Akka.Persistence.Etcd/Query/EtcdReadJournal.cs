@@ -33,7 +33,7 @@ public sealed class EtcdReadJournal :
     public EtcdReadJournal(ExtendedActorSystem system, Config config)
     {
         var settings = ReadSettings.From(config);
-        var etcd = Access(system, config, settings.WritePlugin);
+        var etcd = GetAccess(system, config, settings.WritePlugin);
         var log = Logging.GetLogger(system, typeof(EtcdReadJournal));
         var (connection, keys, clock) = (etcd.Connection, etcd.Keys, TimeProvider.System);
         var reader = new EventReader(connection, keys, new ChunkStore(connection, ChunksInFlight), settings.PageEvents, settings.PageSize);
@@ -52,38 +52,38 @@ public sealed class EtcdReadJournal :
     public Source<string, NotUsed> PersistenceIds() => Source.From(() => ids.LiveAsync());
 
     /// <inheritdoc/>
-    public Source<string, NotUsed> CurrentPersistenceIds() => Finite(() => ids.CurrentAsync());
+    public Source<string, NotUsed> CurrentPersistenceIds() => CreateFiniteSource(() => ids.CurrentAsync());
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        Finite(() => byId.LiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
+        CreateFiniteSource(() => byId.LiveAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> CurrentEventsByPersistenceId(string persistenceId, long fromSequenceNr, long toSequenceNr) =>
-        Finite(() => byId.CurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
+        CreateFiniteSource(() => byId.CurrentAsync(persistenceId, fromSequenceNr, toSequenceNr));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> EventsByTag(string tag, Offset offset) => Source.From(() => byTag.LiveAsync(tag, offset));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) => Finite(() => byTag.CurrentAsync(tag, offset));
+    public Source<EventEnvelope, NotUsed> CurrentEventsByTag(string tag, Offset offset) => CreateFiniteSource(() => byTag.CurrentAsync(tag, offset));
 
     /// <inheritdoc/>
     public Source<EventEnvelope, NotUsed> AllEvents(Offset offset) => Source.From(() => all.LiveAsync(offset));
 
     /// <inheritdoc/>
-    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => Finite(() => all.CurrentAsync(offset));
+    public Source<EventEnvelope, NotUsed> CurrentAllEvents(Offset offset) => CreateFiniteSource(() => all.CurrentAsync(offset));
 
     // An enumerable signals its end only on the next pull. The buffer pulls ahead, so that the stream completes with its last element.
-    private static Source<T, NotUsed> Finite<T>(Func<IAsyncEnumerable<T>> elements) => Source.From(elements).Buffer(1, OverflowStrategy.Backpressure);
+    private static Source<T, NotUsed> CreateFiniteSource<T>(Func<IAsyncEnumerable<T>> elements) => Source.From(elements).Buffer(1, OverflowStrategy.Backpressure);
 
     // Without its own connection, the read journal uses that of its write-plugin.
-    private static EtcdAccess Access(ExtendedActorSystem system, Config own, string writePlugin)
+    private static EtcdAccess GetAccess(ExtendedActorSystem system, Config own, string writePlugin)
     {
         var hasOwn = own.HasPath(PluginConnection.Key) && !own.GetConfig(PluginConnection.Key).IsEmpty;
         return hasOwn
-            ? EtcdPersistence.Get(system).Of(Identifier, own)
-            : EtcdPersistence.Get(system).Of(writePlugin, system.Settings.Config.HasPath(writePlugin) ? system.Settings.Config.GetConfig(writePlugin) : null);
+            ? EtcdPersistence.Get(system).GetAccess(Identifier, own)
+            : EtcdPersistence.Get(system).GetAccess(writePlugin, system.Settings.Config.HasPath(writePlugin) ? system.Settings.Config.GetConfig(writePlugin) : null);
     }
 }
 

@@ -16,9 +16,9 @@ internal sealed class EventsById(
     {
         if (to < from || to < 1) yield break;
         var last = Math.Min(to, await highest.ReadAsync(persistenceId, from, stop));
-        await foreach (var page in reader.PagesAsync(persistenceId, from, last, stop))
+        await foreach (var page in reader.ReadPagesAsync(persistenceId, from, last, stop))
             foreach (var stored in page)
-                foreach (var envelope in envelopes.Of(stored, stored.SequenceNr)) yield return envelope;
+                foreach (var envelope in envelopes.Create(stored, stored.SequenceNr)) yield return envelope;
     }
 
     /// <summary>Reads the existing events, then each new one, up to the bound. The watch is only a signal. Events are always read by sequence number, so a lost connection or a compaction causes no gaps or duplicates.</summary>
@@ -31,14 +31,14 @@ internal sealed class EventsById(
         {
             // A deletion rewrites a key, so the last put may not have the highest sequence number.
             var news = await watch.NextAsync(stop);
-            var written = news.What == WatchNews.Kind.Changed ? news.Puts.Max(kv => EtcdKeys.SequenceNr(kv.Key)) : await highest.ReadAsync(persistenceId, next, stop);
+            var written = news.Type == WatchNotification.Kind.Changed ? news.Puts.Max(kv => EtcdKeys.ParseSequenceNr(kv.Key)) : await highest.ReadAsync(persistenceId, next, stop);
 
             // Later writes trigger their own notification. Deleted events below the bound will never arrive.
             var last = Math.Min(to, written);
             if (last < next) continue;
-            await foreach (var page in reader.PagesAsync(persistenceId, next, last, stop))
+            await foreach (var page in reader.ReadPagesAsync(persistenceId, next, last, stop))
                 foreach (var stored in page)
-                    foreach (var envelope in envelopes.Of(stored, stored.SequenceNr)) yield return envelope;
+                    foreach (var envelope in envelopes.Create(stored, stored.SequenceNr)) yield return envelope;
             next = last + 1;
         }
     }

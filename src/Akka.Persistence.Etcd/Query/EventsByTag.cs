@@ -18,8 +18,8 @@ internal sealed class EventsByTag(
     public async IAsyncEnumerable<EventEnvelope> CurrentAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
-        var after = await AfterAsync(index, offset, stop);
-        await foreach (var (envelope, _) in PassesAsync(index, tag, after, stop))
+        var after = await ResolveOffsetAsync(index, offset, stop);
+        await foreach (var (envelope, _) in ReadExistingAsync(index, tag, after, stop))
             if (envelope is not null) yield return envelope;
     }
 
@@ -27,10 +27,10 @@ internal sealed class EventsByTag(
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(string tag, Offset offset, [EnumeratorCancellation] CancellationToken stop = default)
     {
         var index = new TagIndex(connection, keys, tag, settings.TagBuffer);
-        for (var after = await AfterAsync(index, offset, stop); ;)
+        for (var after = await ResolveOffsetAsync(index, offset, stop); ;)
         {
             var through = 0L;
-            await foreach (var (envelope, revision) in PassesAsync(index, tag, after, stop))
+            await foreach (var (envelope, revision) in ReadExistingAsync(index, tag, after, stop))
             {
                 if (envelope is not null) yield return envelope;
                 through = revision;
@@ -39,27 +39,27 @@ internal sealed class EventsByTag(
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
             using var watch = new KeyWatch(connection,
                 $"Watching events with tag '{tag}'", keys.Tag(tag), EtcdKeys.EndOf(keys.Tag(tag)), through + 1, log, clock);
-            while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
+            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                var entries = news.Puts.Select(TagEntry.Of).Where(e => e.LastOffset > after).OrderBy(e => e.Offset).ToList();
-                await foreach (var envelope in EventsAsync(entries, tag, after, stop)) yield return envelope;
+                var entries = news.Puts.Select(TagEntry.Parse).Where(e => e.LastOffset > after).OrderBy(e => e.Offset).ToList();
+                await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop)) yield return envelope;
                 if (entries.Count > 0) after = entries[^1].LastOffset;
             }
         }
     }
 
-    private ValueTask<long> AfterAsync(TagIndex index, Offset offset, CancellationToken stop) =>
-        Offsets.AfterAsync(offset, count => index.BeforeLastAsync(count, stop), settings.TagBuffer);
+    private ValueTask<long> ResolveOffsetAsync(TagIndex index, Offset offset, CancellationToken stop) =>
+        Offsets.ResolveAsync(offset, count => index.FindOffsetFromEndAsync(count, stop), settings.TagBuffer);
 
     /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
-    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> PassesAsync(TagIndex index, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(TagIndex index, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
     {
         var through = 0L;
         List<TagEntry> entries;
         do
         {
-            (entries, through) = await index.FirstAsync(after, through, stop);
-            await foreach (var envelope in EventsAsync(entries, tag, after, stop)) yield return (envelope, through);
+            (entries, through) = await index.ReadNextAsync(after, through, stop);
+            await foreach (var envelope in ReadEventsAsync(entries, tag, after, stop)) yield return (envelope, through);
             if (entries.Count > 0) after = entries[^1].LastOffset;
         }
         while (entries.Count == settings.TagBuffer);
@@ -67,7 +67,7 @@ internal sealed class EventsByTag(
         yield return (null, through);
     }
 
-    private async IAsyncEnumerable<EventEnvelope> EventsAsync(List<TagEntry> entries, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<EventEnvelope> ReadEventsAsync(List<TagEntry> entries, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
     {
         await foreach (var (i, found) in values.ReadAsync($"Reading events with tag '{tag}'", [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
             await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop)) yield return envelope;
@@ -81,14 +81,14 @@ internal sealed class EventsByTag(
         {
             foreach (var stored in events)
             {
-                if (first == 0) first = entry.IsLarge ? FirstOf(found) : stored.SequenceNr;
+                if (first == 0) first = entry.IsLarge ? GetFirstSequenceNr(found) : stored.SequenceNr;
                 var offset = TagEntry.OffsetOf(entry.Revision, entry.Index + stored.SequenceNr - first);
                 if (offset <= after || !stored.Event.Tags.Contains(tag)) continue;
-                foreach (var envelope in envelopes.Of(stored, offset)) yield return envelope;
+                foreach (var envelope in envelopes.Create(stored, offset)) yield return envelope;
             }
         }
     }
 
     // Offsets count from the large write's first event, even if that event has been deleted.
-    private static long FirstOf(IReadOnlyList<KeyValue> found) => Journal.Proto.Entry.Parser.ParseFrom(found[0].Value).Large.First;
+    private static long GetFirstSequenceNr(IReadOnlyList<KeyValue> found) => Journal.Proto.Entry.Parser.ParseFrom(found[0].Value).Large.First;
 }

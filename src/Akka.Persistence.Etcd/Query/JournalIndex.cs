@@ -10,16 +10,16 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int buffer)
 {
     // etcd scans the whole range for each page, so pages are large.
-    private const int Page = 10_000;
+    private const int PageSize = 10_000;
 
     /// <summary>Selects the next entries after an offset, up to a revision.</summary>
     /// <param name="through">The last revision to include, or 0 for the latest.</param>
     /// <returns>The entries, the last revision included, and whether no entries remain.</returns>
-    public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> FirstAsync(long after, long through, CancellationToken stop)
+    public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> ReadNextAsync(long after, long through, CancellationToken stop)
     {
         var picked = new SortedDictionary<long, List<ByteString>>();
         var (count, bound) = (0, long.MaxValue);
-        await foreach (var (page, revision) in PagesAsync(stop))
+        await foreach (var (page, revision) in ReadPagesAsync(stop))
         {
             if (through == 0) through = revision;
             foreach (var kv in page)
@@ -36,15 +36,15 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
             }
         }
 
-        return ([.. Entries(picked).Where(e => e.Offset > after)], through, bound == long.MaxValue);
+        return ([.. ToEntries(picked).Where(e => e.Offset > after)], through, bound == long.MaxValue);
     }
 
     /// <summary>Finds the offset just before the last <paramref name="count"/> events. A large write counts as one.</summary>
-    public async Task<long> BeforeLastAsync(int count, CancellationToken stop)
+    public async Task<long> FindOffsetFromEndAsync(int count, CancellationToken stop)
     {
         var last = new SortedDictionary<long, List<ByteString>>();
         var kept = 0;
-        await foreach (var (page, _) in PagesAsync(stop))
+        await foreach (var (page, _) in ReadPagesAsync(stop))
             foreach (var kv in page)
             {
                 kept += Add(last, kv);
@@ -56,7 +56,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
                 }
             }
 
-        var entries = Entries(last).ToList();
+        var entries = ToEntries(last).ToList();
         return entries.Count == 0 ? 0 : entries[Math.Max(0, entries.Count - count)].Offset - 1;
     }
 
@@ -67,12 +67,12 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         return 1;
     }
 
-    private static IEnumerable<JournalEntry> Entries(SortedDictionary<long, List<ByteString>> transactions) =>
-        transactions.SelectMany(t => JournalEntry.Of(t.Key, t.Value));
+    private static IEnumerable<JournalEntry> ToEntries(SortedDictionary<long, List<ByteString>> transactions) =>
+        transactions.SelectMany(t => JournalEntry.FromTransaction(t.Key, t.Value));
 
-    private async IAsyncEnumerable<(IEnumerable<Mvccpb.KeyValue> Keys, long Revision)> PagesAsync([EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<(IEnumerable<Mvccpb.KeyValue> Keys, long Revision)> ReadPagesAsync([EnumeratorCancellation] CancellationToken stop)
     {
-        var request = new RangeRequest { Key = keys.Events, RangeEnd = EtcdKeys.EndOf(keys.Events), Limit = Page, KeysOnly = true };
+        var request = new RangeRequest { Key = keys.Events, RangeEnd = EtcdKeys.EndOf(keys.Events), Limit = PageSize, KeysOnly = true };
         while (true)
         {
             var page = await connection.RangeAsync("Reading all events", request, stop);

@@ -9,7 +9,7 @@ namespace Akka.Persistence.Etcd.Query;
 
 /// <summary>A notification from <see cref="KeyWatch.NextAsync"/>.</summary>
 /// <param name="Puts">The written keys, in revision order.</param>
-internal readonly record struct WatchNews(WatchNews.Kind What, IReadOnlyList<KeyValue> Puts)
+internal readonly record struct WatchNotification(WatchNotification.Kind Type, IReadOnlyList<KeyValue> Puts)
 {
     internal enum Kind
     {
@@ -28,22 +28,22 @@ internal readonly record struct WatchNews(WatchNews.Kind What, IReadOnlyList<Key
 /// <param name="from">The first revision to watch, or 0 to start at the latest on every connection.</param>
 internal sealed class KeyWatch(EtcdConnection connection, string what, ByteString key, ByteString end, long from, ILoggingAdapter log, TimeProvider clock) : IDisposable
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(2);
 
     private static readonly WatchCreateRequest.Types.FilterType[] OnlyPuts = [WatchCreateRequest.Types.FilterType.Nodelete];
 
-    private long next = from;
+    private long nextRevision = from;
     private AsyncDuplexStreamingCall<WatchRequest, WatchResponse>? call;
     private EtcdEndpoint endpoint = connection.Current;
     private Metadata? token;
-    private TimeSpan pause = FirstPause;
-    private bool isBroken;
+    private TimeSpan backoff = InitialBackoff;
+    private bool isInterrupted;
     private bool isTokenNew;
 
     /// <summary>Waits for the next notification.</summary>
     /// <exception cref="EtcdException">A permanent TLS, credential or permission failure. Other failures are retried indefinitely.</exception>
-    public async Task<WatchNews> NextAsync(CancellationToken stop)
+    public async Task<WatchNotification> NextAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -51,12 +51,12 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
             {
                 call ??= await OpenAsync(stop);
                 if (!await call.ResponseStream.MoveNext(stop)) throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended"));
-                if (Read(call.ResponseStream.Current) is { } news) return news;
+                if (HandleResponse(call.ResponseStream.Current) is { } news) return news;
             }
             catch (RpcException e)
             {
                 stop.ThrowIfCancellationRequested();
-                await RestAsync(e, stop);
+                await HandleFailureAsync(e, stop);
             }
         }
     }
@@ -79,7 +79,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         var opened = endpoint.Watch.Watch(options.WithHeaders(headers));
         try
         {
-            var create = new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = next, ProgressNotify = true };
+            var create = new WatchCreateRequest { Key = key, RangeEnd = end, StartRevision = nextRevision, ProgressNotify = true };
             create.Filters.Add(OnlyPuts);
             await opened.SendAsync(new WatchRequest { CreateRequest = create }, stop);
             return opened;
@@ -91,32 +91,32 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         }
     }
 
-    private WatchNews? Read(WatchResponse response)
+    private WatchNotification? HandleResponse(WatchResponse response)
     {
-        if (response.CompactRevision > 0) return new WatchNews(WatchNews.Kind.Compacted, []);
-        if (response.Canceled) throw new RpcException(new Status(CodeOf(response.CancelReason), response.CancelReason));
+        if (response.CompactRevision > 0) return new WatchNotification(WatchNotification.Kind.Compacted, []);
+        if (response.Canceled) throw new RpcException(new Status(GetStatusCode(response.CancelReason), response.CancelReason));
         LogRecovery();
-        pause = FirstPause;
-        isBroken = false;
+        backoff = InitialBackoff;
+        isInterrupted = false;
         isTokenNew = false;
-        if (response.Created) return new WatchNews(WatchNews.Kind.Opened, []);
+        if (response.Created) return new WatchNotification(WatchNotification.Kind.Opened, []);
 
         // A response without events is a progress notification. Tracking it avoids resuming from a compacted revision.
-        if (next > 0) next = (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
+        if (nextRevision > 0) nextRevision = (response.Events.Count > 0 ? response.Events[^1].Kv.ModRevision : response.Header.Revision) + 1;
         if (response.Events.Count == 0) return null;
-        return new WatchNews(WatchNews.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
+        return new WatchNotification(WatchNotification.Kind.Changed, [.. response.Events.Select(e => e.Kv)]);
     }
 
     private void LogRecovery()
     {
-        if (isBroken) log.Info("{0} resumed on etcd at {1}", what, endpoint);
+        if (isInterrupted) log.Info("{0} resumed on etcd at {1}", what, endpoint);
     }
 
-    private async Task RestAsync(RpcException e, CancellationToken stop)
+    private async Task HandleFailureAsync(RpcException e, CancellationToken stop)
     {
         Dispose();
-        if (EtcdFaults.Of(e) == EtcdFault.Tls) throw connection.Describe(what, endpoint, e);
-        if (EtcdFaults.Of(e) is EtcdFault.Credentials or EtcdFault.Permission)
+        if (EtcdFaults.Classify(e) == EtcdFault.Tls) throw connection.Describe(what, endpoint, e);
+        if (EtcdFaults.Classify(e) is EtcdFault.Credentials or EtcdFault.Permission)
         {
             // etcd also reports an expired token to a watch as a permission error.
             if (isTokenNew) throw connection.Describe(what, endpoint, e);
@@ -125,14 +125,14 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         }
 
         connection.Suspect(endpoint);
-        if (!isBroken) log.Warning("{0} will be retried until it succeeds. {1}", what, connection.Describe(what, endpoint, e).Message);
-        isBroken = true;
+        if (!isInterrupted) log.Warning("{0} will be retried until it succeeds. {1}", what, connection.Describe(what, endpoint, e).Message);
+        isInterrupted = true;
         EtcdMetrics.WatchBreaks.Add(1);
-        await Task.Delay(pause, clock, stop);
-        pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
+        await Task.Delay(backoff, clock, stop);
+        backoff = backoff * 2 < MaxBackoff ? backoff * 2 : MaxBackoff;
     }
 
-    private static StatusCode CodeOf(string reason)
+    private static StatusCode GetStatusCode(string reason)
     {
         if (reason.Contains("permission denied", StringComparison.Ordinal)) return StatusCode.PermissionDenied;
         if (reason.Contains("auth", StringComparison.Ordinal)) return StatusCode.Unauthenticated;

@@ -9,7 +9,7 @@ internal static class Offsets
     /// <param name="beforeLast">Finds the offset just before the last N events.</param>
     /// <param name="most">The maximum N.</param>
     /// <returns>The exclusive offset to start from.</returns>
-    public static async ValueTask<long> AfterAsync(Offset? offset, Func<int, Task<long>> beforeLast, int most) => offset switch
+    public static async ValueTask<long> ResolveAsync(Offset? offset, Func<int, Task<long>> beforeLast, int most) => offset switch
     {
         NoOffset or null => 0,
         Sequence sequence => sequence.Value,

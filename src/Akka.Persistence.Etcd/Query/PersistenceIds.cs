@@ -10,12 +10,12 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log, TimeProvider clock)
 {
     // etcd scans the whole range for each page, so pages are large.
-    private const int Page = 10_000;
+    private const int PageSize = 10_000;
 
     /// <summary>Reads the ids that exist when the query starts.</summary>
     public async IAsyncEnumerable<string> CurrentAsync([EnumeratorCancellation] CancellationToken stop = default)
     {
-        await foreach (var (ids, _) in PagesAsync(0, stop))
+        await foreach (var (ids, _) in ReadPagesAsync(0, stop))
             foreach (var id in ids) yield return id;
     }
 
@@ -25,7 +25,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         for (var seen = 0L; ;)
         {
             var through = seen;
-            await foreach (var (ids, revision) in PagesAsync(seen, stop))
+            await foreach (var (ids, revision) in ReadPagesAsync(seen, stop))
             {
                 foreach (var id in ids) yield return id;
                 through = revision;
@@ -34,23 +34,23 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
             seen = through;
             using var watch = new KeyWatch(connection,
                 "Watching persistence ids", keys.PersistenceIds, EtcdKeys.EndOf(keys.PersistenceIds), seen + 1, log, clock);
-            while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
+            while (await watch.NextAsync(stop) is { Type: not WatchNotification.Kind.Compacted } news)
             {
-                foreach (var kv in news.Puts.Where(kv => kv.Version == 1)) yield return keys.PersistenceIdOf(kv.Key);
+                foreach (var kv in news.Puts.Where(kv => kv.Version == 1)) yield return keys.ParsePersistenceId(kv.Key);
                 if (news.Puts.Count > 0) seen = news.Puts[^1].ModRevision;
             }
         }
     }
 
     /// <summary>Reads the ids created after a revision and up to the first page's revision, which is returned with each page.</summary>
-    private async IAsyncEnumerable<(List<string> Ids, long Through)> PagesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
+    private async IAsyncEnumerable<(List<string> Ids, long Through)> ReadPagesAsync(long after, [EnumeratorCancellation] CancellationToken stop)
     {
-        var request = new RangeRequest { Key = keys.PersistenceIds, RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds), Limit = Page, KeysOnly = true };
+        var request = new RangeRequest { Key = keys.PersistenceIds, RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds), Limit = PageSize, KeysOnly = true };
         for (var through = 0L; ;)
         {
             var page = await connection.RangeAsync("Reading persistence ids", request, stop);
             if (through == 0) through = page.Header.Revision;
-            yield return ([.. page.Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through).Select(kv => keys.PersistenceIdOf(kv.Key))], through);
+            yield return ([.. page.Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through).Select(kv => keys.ParsePersistenceId(kv.Key))], through);
             if (!page.More) yield break;
             request.Key = EtcdKeys.After(page.Kvs[^1].Key);
         }

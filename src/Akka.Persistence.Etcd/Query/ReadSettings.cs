@@ -6,7 +6,7 @@ namespace Akka.Persistence.Etcd.Query;
 /// <summary>The settings of the read journal, documented in reference.conf.</summary>
 internal sealed record ReadSettings
 {
-    private const int LeastPage = 16 * 1024;
+    private const int MinPageSize = 16 * 1024;
 
     public required string WritePlugin { get; init; }
     public required int PageEvents { get; init; }
@@ -25,10 +25,10 @@ internal sealed record ReadSettings
         return new ReadSettings
         {
             WritePlugin = whole.GetString("write-plugin"),
-            PageEvents = ConfigCheck.Between(whole, section, "page-events", 1, 100_000),
-            PageSize = ConfigCheck.Size(whole, section, "page-size", LeastPage),
-            MaxOperations = ConfigCheck.Between(whole, section, "max-operations", 1, 100_000),
-            TagBuffer = ConfigCheck.Between(whole, section, "tag-buffer", 1, 10_000_000),
+            PageEvents = ConfigCheck.GetIntInRange(whole, section, "page-events", 1, 100_000),
+            PageSize = ConfigCheck.GetSize(whole, section, "page-size", MinPageSize),
+            MaxOperations = ConfigCheck.GetIntInRange(whole, section, "max-operations", 1, 100_000),
+            TagBuffer = ConfigCheck.GetIntInRange(whole, section, "tag-buffer", 1, 10_000_000),
         };
     }
 }

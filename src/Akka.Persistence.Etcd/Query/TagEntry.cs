@@ -23,12 +23,12 @@ internal readonly record struct TagEntry(long Revision, int Index, bool IsLarge,
     /// <summary>The last offset that an event of this revision can have.</summary>
     public static long LastOffsetOf(long revision) => OffsetOf(revision, IndexMask);
 
-    public static TagEntry Of(KeyValue kv)
+    public static TagEntry Parse(KeyValue kv)
     {
         try
         {
             var value = Tagged.Parser.ParseFrom(kv.Value);
-            return new TagEntry(kv.ModRevision, value.Index, value.Large, EtcdKeys.PersistenceIdBeforeLast(kv.Key), EtcdKeys.SequenceNr(kv.Key));
+            return new TagEntry(kv.ModRevision, value.Index, value.Large, EtcdKeys.ParseEventPersistenceId(kv.Key), EtcdKeys.ParseSequenceNr(kv.Key));
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or FormatException)
         {

@@ -19,13 +19,13 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     private readonly SnapshotWriter writer;
 
     // Applies the saves and deletes of each persistence id in request order.
-    private readonly KeyedTaskQueue turns = new();
+    private readonly KeyedTaskQueue writeQueue = new();
 
     /// <param name="config">The plugin's section.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
     public EtcdSnapshotStore(Config config)
     {
-        etcd = EtcdPersistence.Get(system).Of(Self.Path.Name, config);
+        etcd = EtcdPersistence.Get(system).GetAccess(Self.Path.Name, config);
         settings = SnapshotSettings.From(config, Self.Path.Name);
         var chunks = new ChunkStore(etcd.Connection, settings.MaxInFlight);
         index = new SnapshotIndex(etcd.Connection, etcd.Keys);
@@ -40,7 +40,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
         if (await loader.LoadAsync(persistenceId, criteria, cancellationToken) is not var (found, bytes)) return null;
 
         var snapshot = system.Serialization.Deserialize(bytes, found.Index.Serializer, found.Index.Manifest);
-        Measure("load", bytes.Length, began);
+        RecordMetrics("load", bytes.Length, began);
         return new SelectedSnapshot(found.Metadata, snapshot);
     }
 
@@ -58,10 +58,10 @@ public sealed class EtcdSnapshotStore : SnapshotStore
             Size = bytes.Length,
         };
         var began = TimeProvider.System.GetTimestamp();
-        return turns.RunAsync(metadata.PersistenceId, async () =>
+        return writeQueue.RunAsync(metadata.PersistenceId, async () =>
         {
             await writer.SaveAsync(metadata, entry, bytes, cancellationToken);
-            Measure("save", bytes.Length, began);
+            RecordMetrics("save", bytes.Length, began);
         });
     }
 
@@ -70,26 +70,26 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     {
         var (id, number) = (metadata.PersistenceId, metadata.SequenceNr);
         if (metadata.Timestamp == DateTime.MinValue)
-            return turns.RunAsync(id, () => writer.DeleteRangeAsync(id, number, number, cancellationToken));
+            return writeQueue.RunAsync(id, () => writer.DeleteRangeAsync(id, number, number, cancellationToken));
 
         return DeleteAsync(id, new SnapshotSelectionCriteria(number, metadata.Timestamp, number, metadata.Timestamp), cancellationToken);
     }
 
     /// <inheritdoc/>
     protected override Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken) =>
-        turns.RunAsync(persistenceId, async () =>
+        writeQueue.RunAsync(persistenceId, async () =>
         {
             if (criteria.MaxTimeStamp == DateTime.MaxValue && (criteria.MinTimestamp ?? DateTime.MinValue) == DateTime.MinValue)
                 await writer.DeleteRangeAsync(persistenceId, Math.Max(0, criteria.MinSequenceNr), criteria.MaxSequenceNr, cancellationToken);
             else
-                await writer.DeleteAsync(await index.AllAsync(persistenceId, criteria, cancellationToken), cancellationToken);
+                await writer.DeleteAsync(await index.FindAllAsync(persistenceId, criteria, cancellationToken), cancellationToken);
         });
 
     /// <summary>Healthy while a quorum read from etcd succeeds.</summary>
     public override Task<PersistenceHealthCheckResult> CheckHealthAsync(CancellationToken cancellationToken = default) =>
         etcd.CheckPluginAsync("snapshot store", cancellationToken);
 
-    private static void Measure(string operation, int bytes, long began)
+    private static void RecordMetrics(string operation, int bytes, long began)
     {
         var tag = new KeyValuePair<string, object?>("operation", operation);
         EtcdMetrics.SnapshotDuration.Record(TimeProvider.System.GetElapsedTime(began).TotalSeconds, tag);

@@ -20,28 +20,28 @@ internal sealed record IndexedSnapshot(string PersistenceId, long SequenceNr, Pr
 internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
 {
     /// <returns>The latest matching snapshot, or null.</returns>
-    public async Task<IndexedSnapshot?> LatestAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
+    public async Task<IndexedSnapshot?> FindLatestAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop)
     {
         // The last snapshot in the range matches unless a timestamp bound excludes it.
-        var request = Range(persistenceId, criteria);
+        var request = BuildRangeRequest(persistenceId, criteria);
         (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
         var last = await ReadAsync(persistenceId, request, stop);
         if (last.Count == 0 || last[0].Matches(criteria)) return last.FirstOrDefault();
 
-        return (await AllAsync(persistenceId, criteria, stop)).LastOrDefault();
+        return (await FindAllAsync(persistenceId, criteria, stop)).LastOrDefault();
     }
 
     /// <returns>All matching snapshots, in sequence number order.</returns>
-    public async Task<IReadOnlyList<IndexedSnapshot>> AllAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop) =>
-        [.. (await ReadAsync(persistenceId, Range(persistenceId, criteria), stop)).Where(s => s.Matches(criteria))];
+    public async Task<IReadOnlyList<IndexedSnapshot>> FindAllAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken stop) =>
+        [.. (await ReadAsync(persistenceId, BuildRangeRequest(persistenceId, criteria), stop)).Where(s => s.Matches(criteria))];
 
     private async Task<IReadOnlyList<IndexedSnapshot>> ReadAsync(string persistenceId, RangeRequest request, CancellationToken stop)
     {
         var answer = await connection.RangeAsync($"Listing the snapshots of '{persistenceId}'", request, stop);
-        return [.. answer.Kvs.Select(kv => new IndexedSnapshot(persistenceId, EtcdKeys.SequenceNr(kv.Key), Parse(kv), answer.Header.Revision))];
+        return [.. answer.Kvs.Select(kv => new IndexedSnapshot(persistenceId, EtcdKeys.ParseSequenceNr(kv.Key), Parse(kv), answer.Header.Revision))];
     }
 
-    private RangeRequest Range(string persistenceId, SnapshotSelectionCriteria criteria) => new()
+    private RangeRequest BuildRangeRequest(string persistenceId, SnapshotSelectionCriteria criteria) => new()
     {
         Key = keys.Snapshot(persistenceId, Math.Max(0, criteria.MinSequenceNr)),
         RangeEnd = criteria.MaxSequenceNr == long.MaxValue ? keys.EndOfSnapshots(persistenceId) : keys.Snapshot(persistenceId, Math.Max(0, criteria.MaxSequenceNr + 1)),

@@ -14,7 +14,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
     {
         for (var attempt = 1; ; attempt++)
         {
-            var snapshot = await index.LatestAsync(persistenceId, criteria, stop);
+            var snapshot = await index.FindLatestAsync(persistenceId, criteria, stop);
             if (snapshot is null) return null;
 
             try
@@ -36,13 +36,13 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
         var at = 0;
         await foreach (var chunk in chunks.ReadAsync(what, n => keys.SnapshotChunk(id, sequenceNr, entry.Write, n), entry.Chunks, snapshot.Revision, stop))
         {
-            if (chunk is null || chunk.Length > bytes.Length - at) throw Torn();
+            if (chunk is null || chunk.Length > bytes.Length - at) throw ChunkMismatchError();
             chunk.CopyTo(bytes, at);
             at += chunk.Length;
         }
-        return at == bytes.Length ? bytes : throw Torn();
+        return at == bytes.Length ? bytes : throw ChunkMismatchError();
 
-        EtcdException Torn() => new(
+        EtcdException ChunkMismatchError() => new(
             EtcdFault.Damaged,
             $"{what} failed: the chunks under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} do not match its index entry "
             + $"({entry.Chunks} chunks, {entry.Size} bytes). "

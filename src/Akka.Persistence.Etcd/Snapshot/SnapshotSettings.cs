@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Snapshot;
 internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int MaxInFlight)
 {
     public const string Section = "akka.persistence.snapshot-store.etcd";
-    private const int LeastChunk = 16 * 1024;
+    private const int MinChunkSize = 16 * 1024;
 
     /// <param name="config">The plugin's section, with Akka's fallback for snapshot stores.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>
@@ -22,7 +22,7 @@ internal sealed record SnapshotSettings(string Serializer, int ChunkSize, int Ma
         var whole = config.WithFallback(reference);
         return new SnapshotSettings(
             whole.GetString("serializer"),
-            ConfigCheck.Size(whole, path, "chunk-size", LeastChunk),
-            ConfigCheck.Between(whole, path, "max-in-flight", 1, 64));
+            ConfigCheck.GetSize(whole, path, "chunk-size", MinChunkSize),
+            ConfigCheck.GetIntInRange(whole, path, "max-in-flight", 1, 64));
     }
 }

@@ -11,7 +11,7 @@ namespace Akka.Persistence.Etcd.Snapshot;
 internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, ChunkStore chunks, int chunkSize)
 {
     // Each snapshot needs two operations, and etcd allows 128 per transaction.
-    private const int DeletesAtOnce = 60;
+    private const int DeleteBatchSize = 60;
 
     /// <param name="index">The index entry. This method sets its chunk count and write id.</param>
     public async Task SaveAsync(SnapshotMetadata metadata, Proto.Index index, byte[] bytes, CancellationToken stop)
@@ -27,14 +27,14 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
     /// <summary>Deletes snapshots of one persistence id, including leftover chunks of failed saves.</summary>
     public async Task DeleteAsync(IEnumerable<IndexedSnapshot> snapshots, CancellationToken stop)
     {
-        foreach (var some in snapshots.Chunk(DeletesAtOnce))
+        foreach (var some in snapshots.Chunk(DeleteBatchSize))
         {
             var request = new TxnRequest();
             foreach (var snapshot in some)
             {
                 var start = keys.SnapshotChunks(snapshot.PersistenceId, snapshot.SequenceNr);
-                Delete(request, keys.Snapshot(snapshot.PersistenceId, snapshot.SequenceNr), ByteString.Empty);
-                Delete(request, start, EtcdKeys.EndOf(start));
+                AddDelete(request, keys.Snapshot(snapshot.PersistenceId, snapshot.SequenceNr), ByteString.Empty);
+                AddDelete(request, start, EtcdKeys.EndOf(start));
             }
             await connection.TxnAsync($"Deleting {some.Length} snapshots of '{some[0].PersistenceId}'", request, stop);
         }
@@ -47,8 +47,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var (index, chunk) = to == long.MaxValue
             ? (keys.EndOfSnapshots(persistenceId), keys.EndOfSnapshotChunks(persistenceId))
             : (keys.Snapshot(persistenceId, to + 1), keys.SnapshotChunks(persistenceId, to + 1));
-        Delete(request, keys.Snapshot(persistenceId, from), index);
-        Delete(request, keys.SnapshotChunks(persistenceId, from), chunk);
+        AddDelete(request, keys.Snapshot(persistenceId, from), index);
+        AddDelete(request, keys.SnapshotChunks(persistenceId, from), chunk);
         return connection.TxnAsync($"Deleting the snapshots of '{persistenceId}' up to {to}", request, stop);
     }
 
@@ -58,7 +58,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         var revision = 0L;
         while (true)
         {
-            var answer = await connection.TxnAsync(what, PutIndex(id, sequenceNr, index, onlyChunk, replaced, revision), stop);
+            var answer = await connection.TxnAsync(what, BuildPutIndexRequest(id, sequenceNr, index, onlyChunk, replaced, revision), stop);
             if (answer.Succeeded) return;
 
             var now = answer.Responses[0].ResponseRange.Kvs.FirstOrDefault();
@@ -72,25 +72,25 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
         }
     }
 
-    private TxnRequest PutIndex(string id, long sequenceNr, Proto.Index index, ByteString? onlyChunk, Proto.Index? replaced, long revision)
+    private TxnRequest BuildPutIndexRequest(string id, long sequenceNr, Proto.Index index, ByteString? onlyChunk, Proto.Index? replaced, long revision)
     {
         var key = keys.Snapshot(id, sequenceNr);
         var firstChunk = keys.SnapshotChunk(id, sequenceNr, index.Write, 0);
         var request = new TxnRequest();
         request.Compare.Add(new Compare { Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = revision });
-        Transaction.Put(request, key, index.ToByteString());
-        if (onlyChunk is not null) Transaction.Put(request, firstChunk, onlyChunk);
+        Transaction.AddPut(request, key, index.ToByteString());
+        if (onlyChunk is not null) Transaction.AddPut(request, firstChunk, onlyChunk);
         else request.Compare.Add(new Compare { Key = firstChunk, Target = Compare.Types.CompareTarget.Version, Result = Compare.Types.CompareResult.Greater, Version = 0 });
         if (replaced is not null)
         {
             var old = keys.SnapshotChunksOfWrite(id, sequenceNr, replaced.Write);
-            Delete(request, old, EtcdKeys.EndOf(old));
+            AddDelete(request, old, EtcdKeys.EndOf(old));
         }
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = firstChunk, KeysOnly = true } });
         return request;
     }
 
-    private static void Delete(TxnRequest request, ByteString from, ByteString end) =>
+    private static void AddDelete(TxnRequest request, ByteString from, ByteString end) =>
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
 }

@@ -6,10 +6,10 @@ namespace Dcron.Actors.Access;
 
 /// <summary>A node that has a copy of the tokens.</summary>
 /// <param name="Address">The address as it appears in message senders. The local node's has no host.</param>
-internal sealed record ApiNode(string Name, Address Address, ICanTell Follower)
+internal sealed record ApiNode(string Name, Address Address, ICanTell Subscriber)
 {
     /// <summary>Lists all API nodes, including unreachable ones.</summary>
-    public static IReadOnlyList<ApiNode> AllOf(ActorSystem system)
+    public static IReadOnlyList<ApiNode> ListAll(ActorSystem system)
     {
         var cluster = Cluster.Get(system);
         return
@@ -17,8 +17,8 @@ internal sealed record ApiNode(string Name, Address Address, ICanTell Follower)
             .. from member in cluster.State.Members
                where member.HasRole(NodeRoles.Api)
                let address = member.Address == cluster.SelfAddress ? system.DeadLetters.Path.Address : member.Address
-               let follower = system.ActorSelection(new RootActorPath(address) / "user" / TokenSubscriber.Name)
-               select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, follower),
+               let subscriber = system.ActorSelection(new RootActorPath(address) / "user" / TokenSubscriber.Name)
+               select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, subscriber),
         ];
     }
 }

@@ -14,22 +14,22 @@ namespace Dcron.Actors.Access;
 internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock)
     : ClusterStateActor("access", term, clock)
 {
-    public static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
     private const int SnapshotEvery = 200;
-    private static readonly TimeSpan WriteUseAfter = TimeSpan.FromHours(1);
+    private static readonly TimeSpan LastUseWriteInterval = TimeSpan.FromHours(1);
 
     private readonly ImmutableArray<byte> sharedKey = [.. RandomNumberGenerator.GetBytes(32)];
-    private readonly Dictionary<string, DateTimeOffset> used = [];
-    private readonly List<Waiting> waiting = [];
-    private TokenState book = TokenState.Empty;
+    private readonly Dictionary<string, DateTimeOffset> lastUses = [];
+    private readonly List<PendingReply> pendingReplies = [];
+    private TokenState tokens = TokenState.Empty;
     private long version;
 
     public static SchedulerFeature Feature { get; } = new(
         "tokens",
         term =>
         {
-            Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.AllOf(term.System);
+            Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.ListAll(term.System);
             return Props.Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock)).Supervised();
         },
         message => message is TokenCommand or FollowTokens or OnBehalf) { StartsOnDemand = true };
@@ -37,38 +37,38 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
     protected override bool Recover(object entry)
     {
         if (entry is not TokenEntry recorded) return false;
-        book = book.Apply(recorded);
+        tokens = tokens.Apply(recorded);
         return true;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
         version = LastSequenceNr;
-        SaveState(book.Whole);
+        SaveState(tokens.Snapshot);
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
-            case TokenCommand m: Decide(m, Sender); return true;
-            case FollowTokens m: Follow(m); return true;
-            case OnBehalf m: Pass(m); return true;
-            case Wake: AnswerConfirmed(); return true;
+            case TokenCommand m: HandleCommand(m, Sender); return true;
+            case FollowTokens m: HandleSubscriberReport(m); return true;
+            case OnBehalf m: AuthorizeAndForward(m); return true;
+            case Wake: SendDueReplies(); return true;
             default: return false;
         }
     }
 
     // Validate the caller again: the sending node may have been partitioned when the token was revoked.
-    private void Pass(OnBehalf asked)
+    private void AuthorizeAndForward(OnBehalf asked)
     {
-        if (book.WhyNot(asked.Caller, Clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
+        if (tokens.WhyNotValid(asked.Caller, Clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
         else scheduler.Forward(asked.Command with { Caller = asked.Caller });
     }
 
-    private void Decide(TokenCommand command, IActorRef asker)
+    private void HandleCommand(TokenCommand command, IActorRef asker)
     {
-        var (answer, entry) = TokenRules.Decide(book, command, Clock.Now());
+        var (answer, entry) = TokenRules.Decide(tokens, command, Clock.Now());
         answer = answer with { Tokens = [.. answer.Tokens.Select(WithLastUse)] };
         if (command is TokenCommand.List || answer.Refusal is not null)
         {
@@ -77,7 +77,7 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
         else if (entry is null)
         {
             // The command may repeat a revocation that a node has not confirmed.
-            TellAll(asker, answer);
+            BroadcastThenReply(asker, answer);
         }
         else
         {
@@ -87,55 +87,55 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
                 version = LastSequenceNr;
                 foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
                     Log.Info(
-                        "Token {0} ({1}, {2}) was {3}.", token.Holder.Name, token.Id, token.Holder.Standing, token.RevokedAt is null ? "created" : "revoked");
-                TellAll(asker, answer);
+                        "Token {0} ({1}, {2}) was {3}.", token.Holder.Name, token.Id, token.Holder.RoleDescription, token.RevokedAt is null ? "created" : "revoked");
+                BroadcastThenReply(asker, answer);
             });
         }
     }
 
-    private void Follow(FollowTokens follow)
+    private void HandleSubscriberReport(FollowTokens follow)
     {
-        Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : book.Whole, sharedKey));
+        Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : tokens.Snapshot, sharedKey));
         // A higher version predates a journal restore. That copy ignored the update, so it confirms nothing.
-        foreach (var one in waiting.Where(one => one.Version <= follow.Version && follow.Version <= version))
+        foreach (var one in pendingReplies.Where(one => one.Version <= follow.Version && follow.Version <= version))
             one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
-        AnswerConfirmed();
+        SendDueReplies();
 
         var now = Clock.Now();
-        var shown = follow.Used.Select(book.Find).OfType<AccessToken>().ToList();
-        foreach (var token in shown) used[token.Id] = now;
-        ImmutableArray<AccessToken> due = [.. shown.Where(token => !(now - token.LastUsedAt < WriteUseAfter)).Select(WithLastUse)];
+        var shown = follow.Used.Select(tokens.Find).OfType<AccessToken>().ToList();
+        foreach (var token in shown) lastUses[token.Id] = now;
+        ImmutableArray<AccessToken> due = [.. shown.Where(token => !(now - token.LastUsedAt < LastUseWriteInterval)).Select(WithLastUse)];
         if (!due.IsEmpty) Persist(new TokenEntry(due, []), Apply);
     }
 
     private void Apply(TokenEntry entry)
     {
-        book = book.Apply(entry);
-        foreach (var id in entry.Forgotten) used.Remove(id);
-        if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
+        tokens = tokens.Apply(entry);
+        foreach (var id in entry.Forgotten) lastUses.Remove(id);
+        if (LastSequenceNr % SnapshotEvery == 0) SaveState(tokens.Snapshot);
     }
 
-    private AccessToken WithLastUse(AccessToken token) => used.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
+    private AccessToken WithLastUse(AccessToken token) => lastUses.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
 
     // A node that misses this update polls for it within a second.
-    private void TellAll(IActorRef asker, TokenAnswer answer)
+    private void BroadcastThenReply(IActorRef asker, TokenAnswer answer)
     {
-        var (nodes, told) = (apiNodes(), new TokensUpdate(version, book.Whole, sharedKey));
-        waiting.Add(new Waiting(version, [.. nodes], Clock.Now() + ConfirmWithin, asker, answer));
-        foreach (var node in nodes) node.Follower.Tell(told, Self);
-        AnswerConfirmed();
+        var (nodes, update) = (apiNodes(), new TokensUpdate(version, tokens.Snapshot, sharedKey));
+        pendingReplies.Add(new PendingReply(version, [.. nodes], Clock.Now() + ConfirmationTimeout, asker, answer));
+        foreach (var node in nodes) node.Subscriber.Tell(update, Self);
+        SendDueReplies();
     }
 
-    private void AnswerConfirmed()
+    private void SendDueReplies()
     {
         var now = Clock.Now();
-        foreach (var over in waiting.FindAll(one => one.Missing.Count == 0 || now.Reaches(one.Until, ConfirmWithin)))
+        foreach (var over in pendingReplies.FindAll(one => one.Missing.Count == 0 || now.HasReached(one.Until, ConfirmationTimeout)))
         {
-            waiting.Remove(over);
+            pendingReplies.Remove(over);
             over.Asker.Tell(over.Answer with { Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)] });
         }
-        Timer.At(waiting.FirstOrDefault()?.Until);
+        Timer.WakeAt(pendingReplies.FirstOrDefault()?.Until);
     }
 
-    private sealed record Waiting(long Version, List<ApiNode> Missing, DateTimeOffset Until, IActorRef Asker, TokenAnswer Answer);
+    private sealed record PendingReply(long Version, List<ApiNode> Missing, DateTimeOffset Until, IActorRef Asker, TokenAnswer Answer);
 }

@@ -20,9 +20,9 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);
 
     public async Task RefreshAsync(CancellationToken cancel) =>
-        copy.Take(await AskAsync<TokensUpdate>(copy.Report(), "This node cannot validate tokens without one. Try again, or use another node.", cancel));
+        copy.TryApply(await AskAsync<TokensUpdate>(copy.CreateReport(), "This node cannot validate tokens without one. Try again, or use another node.", cancel));
 
-    private async Task<T> AskAsync<T>(object message, string then, CancellationToken cancel)
+    private async Task<T> AskAsync<T>(object message, string advice, CancellationToken cancel)
     {
         try
         {
@@ -30,7 +30,7 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException($"No scheduler responded within {timeout.TotalSeconds:0} s. {then}", e);
+            throw new SchedulerUnavailableException($"No scheduler responded within {timeout.TotalSeconds:0} s. {advice}", e);
         }
     }
 }

@@ -9,25 +9,25 @@ public sealed class TokenSubscriber : UntypedActor
 {
     public const string Name = "tokens";
 
-    private static readonly TimeSpan AskEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     // Without a scheduler, polls queue up in its proxy, and the next scheduler answers each with all tokens.
-    private static readonly TimeSpan AskUnansweredEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan UnansweredPollInterval = TimeSpan.FromSeconds(5);
 
     private readonly TokenCopy copy;
     private readonly IActorRef scheduler;
-    private readonly bool asks;
+    private readonly bool polls;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
 
-    /// <param name="asks">False if authentication is disabled. The actor then only responds to pushed updates.</param>
-    public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool asks, TimeProvider clock)
+    /// <param name="polls">False if authentication is disabled. The actor then only responds to pushed updates.</param>
+    public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
-        (this.copy, this.scheduler, this.asks, this.clock) = (copy, scheduler, asks, clock);
+        (this.copy, this.scheduler, this.polls, this.clock) = (copy, scheduler, polls, clock);
         timer = new WakeTimer(clock, Self);
     }
 
-    protected override void PreStart() => AskIn(TimeSpan.Zero);
+    protected override void PreStart() => SchedulePoll(TimeSpan.Zero);
 
     protected override void PostStop() => timer.Dispose();
 
@@ -36,12 +36,12 @@ public sealed class TokenSubscriber : UntypedActor
         switch (message)
         {
             case Wake:
-                AskIn(AskUnansweredEvery);
-                scheduler.Tell(copy.Report());
+                SchedulePoll(UnansweredPollInterval);
+                scheduler.Tell(copy.CreateReport());
                 break;
             case TokensUpdate told:
-                AskIn(AskEvery);
-                if (copy.Take(told) && told.All is not null) scheduler.Tell(copy.Report());
+                SchedulePoll(PollInterval);
+                if (copy.TryApply(told) && told.All is not null) scheduler.Tell(copy.CreateReport());
                 break;
             default:
                 Unhandled(message);
@@ -49,5 +49,5 @@ public sealed class TokenSubscriber : UntypedActor
         }
     }
 
-    private void AskIn(TimeSpan wait) => timer.At(asks ? clock.GetUtcNow() + wait : null);
+    private void SchedulePoll(TimeSpan wait) => timer.WakeAt(polls ? clock.GetUtcNow() + wait : null);
 }

@@ -6,8 +6,8 @@ namespace Dcron.Actors.AkkaInternals;
 public sealed record ActorTree(string Name, Type? Type, int PendingMessages, IEnumerable<ActorTree> Children)
 {
     /// <summary>Returns the tree under /user. Children are read lazily.</summary>
-    public static ActorTree Of(ActorSystem system) => Of((ActorRefWithCell)((ExtendedActorSystem)system).Guardian);
+    public static ActorTree FromSystem(ActorSystem system) => FromActor((ActorRefWithCell)((ExtendedActorSystem)system).Guardian);
 
-    private static ActorTree Of(ActorRefWithCell actor) =>
-        new(actor.Path.Name, actor.Underlying.Props?.Type, actor.Underlying.NumberOfMessages, actor.Children.OfType<ActorRefWithCell>().Select(Of));
+    private static ActorTree FromActor(ActorRefWithCell actor) =>
+        new(actor.Path.Name, actor.Underlying.Props?.Type, actor.Underlying.NumberOfMessages, actor.Children.OfType<ActorRefWithCell>().Select(FromActor));
 }

@@ -11,10 +11,10 @@ namespace Dcron.Actors.AkkaInternals;
 internal sealed class SingletonFailover(string managerPath, string proxyPath) : UntypedActor
 {
     // The manager's first, unnamed child tracks the oldest member. SingletonFailoverSpec fails if Akka changes that.
-    private const string OldestWatch = "$a";
+    private const string OldestTrackerName = "$a";
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private bool listRules;
+    private bool usesMembershipTable;
 
     protected override void PreStart() =>
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.MemberDowned));
@@ -25,19 +25,19 @@ internal sealed class SingletonFailover(string managerPath, string proxyPath) : 
     {
         switch (message)
         {
-            case MembershipMode m: listRules = m.Holds; break;
-            case ClusterEvent.MemberDowned m: PassOver(m.Member); break;
+            case MembershipMode m: usesMembershipTable = m.TableDecides; break;
+            case ClusterEvent.MemberDowned m: AnnounceRemoval(m.Member); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void PassOver(Member member)
+    private void AnnounceRemoval(Member member)
     {
         if (!member.HasRole(NodeRoles.Scheduler) || member.Address == cluster.SelfAddress) return;
         var removed = new ClusterEvent.MemberRemoved(member.Copy(MemberStatus.Removed), MemberStatus.Down);
         Context.ActorSelection(proxyPath).Tell(removed);
-        if (!listRules || cluster.SelfMember.Status != MemberStatus.Up) return;
+        if (!usesMembershipTable || cluster.SelfMember.Status != MemberStatus.Up) return;
         Context.ActorSelection(managerPath).Tell(removed);
-        Context.ActorSelection($"{managerPath}/{OldestWatch}").Tell(removed);
+        Context.ActorSelection($"{managerPath}/{OldestTrackerName}").Tell(removed);
     }
 }

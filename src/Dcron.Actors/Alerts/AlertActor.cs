@@ -18,15 +18,15 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 {
     private const int SnapshotEvery = 200;
 
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1), RemindersEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1), RemindersEvery = TimeSpan.FromSeconds(5);
 
-    private readonly AlertState book = new("scheduler");
-    private readonly HashSet<string> underWay = [];
-    private readonly List<Action> forLookout = [];
-    private readonly CancellationTokenSource life = new();
+    private readonly AlertState state = new("scheduler");
+    private readonly HashSet<string> deliveriesInFlight = [];
+    private readonly List<Action> pendingEvaluatorUpdates = [];
+    private readonly CancellationTokenSource shutdown = new();
     private readonly AlertMeters meters = new();
     private readonly AlertEvaluator evaluator = new(partitions, alerting, clock);
-    private bool looking;
+    private bool isEvaluating;
     private DateTimeOffset remindersAt;
     private StallReport? stalls;
 
@@ -34,10 +34,10 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 
     public static SchedulerFeature Feature(Alerting alerting) => new(
         "alerts",
-        term => PropsOf(term, alerting),
+        term => CreateProps(term, alerting),
         message => message is AlertQuestion or ReadBackup { Part: BackupPart.Troubles } or JobsToEvaluate or StallsEvaluated or PartitionUp);
 
-    private static Props PropsOf(SchedulerTerm term, Alerting alerting)
+    private static Props CreateProps(SchedulerTerm term, Alerting alerting)
     {
         var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
         return Props.Create(() => new AlertActor(term.Number, term.Since, partitions, alerting, term.Clock)).Supervised();
@@ -45,8 +45,8 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 
     protected override void PostStop()
     {
-        life.Cancel();
-        life.Dispose();
+        shutdown.Cancel();
+        shutdown.Dispose();
         meters.Dispose();
         base.PostStop();
     }
@@ -54,37 +54,37 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     protected override bool Recover(object entry)
     {
         if (entry is not AlertEntry recorded) return false;
-        book.Apply(recorded);
+        state.Apply(recorded);
         return true;
     }
 
-    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () =>
+    protected override void OnTermEntered() => Write(new AlertEntry { Floor = state.Floor ?? since }, () =>
     {
-        for (var index = 0; index < partitions.Partitions; index++) partitions.PublishAll(index, book.Watches);
-        Timer.At(Clock.Now());
+        for (var index = 0; index < partitions.PartitionCount; index++) partitions.PublishAll(index, state.Watches);
+        Timer.WakeAt(Clock.Now());
     });
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
             case Wake: OnWake(); break;
-            case JobsToEvaluate m: Hear(m); break;
+            case JobsToEvaluate m: QueueForEvaluation(m); break;
             case StallsEvaluated m: stalls = m.Report; break;
             case PartitionUp m: OnPartitionUp(m.Index); break;
-            case Looked m: Raise(m); break;
-            case Tried m: Settle(m); break;
-            case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, Clock.Now()))); break;
-            case TestAlert m: Answer(Routing.Test(book, m, Policy, Clock.Now()), Sender); break;
-            case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
-            case AcknowledgeAlerts m: Answer(AlertControls.Decide(book, m), Sender); break;
-            case AddSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
-            case RemoveSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
+            case EvaluationFinished m: HandleEvaluationResult(m); break;
+            case DeliveryAttempted m: HandleDeliveryResult(m); break;
+            case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.FromState(state, Policy, m, Clock.Now()))); break;
+            case TestAlert m: PersistAndReply(Routing.CreateTest(state, m, Policy, Clock.Now()), Sender); break;
+            case RecordAlerts m: PersistAndReply(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
+            case AcknowledgeAlerts m: Answer(AlertControls.Decide(state, m), Sender); break;
+            case AddSilence m: Answer(AlertControls.Decide(state, m, Clock.Now()), Sender); break;
+            case RemoveSilence m: Answer(AlertControls.Decide(state, m, Clock.Now()), Sender); break;
             // A running evaluation may already have read the output.
-            case DeleteAlertOutput when looking: Stash.Stash(); break;
+            case DeleteAlertOutput when isEvaluating: Stash.Stash(); break;
             case DeleteAlertOutput m: DeleteOutput(m, Sender); break;
-            case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
-            case RestoreIncidents m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
+            case ReadBackup m: Sender.Tell(BackupPages.BuildIncidentPage(state, m.After)); break;
+            case RestoreIncidents m: PersistAndReply(new AlertEntry { Watches = m.Troubles.RemoveAll(w => state.Watches.ContainsKey(w.Key)) }, Sender); break;
             default: return false;
         }
 
@@ -93,99 +93,99 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 
     private void OnPartitionUp(int index)
     {
-        partitions.PublishAll(index, book.Watches);
-        forLookout.Add(() => evaluator.Rescan(index));
+        partitions.PublishAll(index, state.Watches);
+        pendingEvaluatorUpdates.Add(() => evaluator.Rescan(index));
     }
 
     private void OnWake()
     {
-        Timer.At(Clock.Now() + Second);
-        if (!looking) Look();
-        Write(Routing.Letters(book, Policy, Clock.Now()), Remind);
+        Timer.WakeAt(Clock.Now() + TickInterval);
+        if (!isEvaluating) StartEvaluation();
+        Write(Routing.EnqueueDueDigests(state, Policy, Clock.Now()), QueueDueReminders);
     }
 
-    private void Remind()
+    private void QueueDueReminders()
     {
-        var isDue = Clock.Now().Reaches(remindersAt, RemindersEvery);
+        var isDue = Clock.Now().HasReached(remindersAt, RemindersEvery);
         if (isDue) remindersAt = Clock.Now() + RemindersEvery;
-        Write(isDue ? Reminders.Due(book, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
+        Write(isDue ? Reminders.EnqueueDue(state, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
     }
 
     // Bypasses the evaluator, which waits for partitions that may be the stalled ones.
     private void RaiseStalls()
     {
-        var found = stalls is null ? new AlertEntry() : ClusterIncidents.JudgeStalls(book.Watches, stalls, Clock.Now());
+        var found = stalls is null ? new AlertEntry() : ClusterIncidents.EvaluateStalls(state.Watches, stalls, Clock.Now());
         stalls = null;
-        Write(Routing.Route(book, found, Policy, Clock.Now()), () =>
+        Write(Routing.Route(state, found, Policy, Clock.Now()), () =>
         {
-            AlertMeters.Raised(found.Alerts);
-            Send();
+            AlertMeters.RecordRaised(found.Alerts);
+            ProcessNotificationQueue();
         });
     }
 
     // Check for an open incident only when the update is applied, because the running evaluation may resolve it.
-    private void Hear(JobsToEvaluate news) => forLookout.Add(() =>
+    private void QueueForEvaluation(JobsToEvaluate news) => pendingEvaluatorUpdates.Add(() =>
     {
         foreach (var (job, setback) in news.Jobs)
-            if (setback is not { IsExecution: true } || book.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is not { ClearedAt: null })
-                evaluator.Note(job, setback);
+            if (setback is not { IsExecution: true } || state.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is not { ClearedAt: null })
+                evaluator.Enqueue(job, setback);
     });
 
-    private void Look()
+    private void StartEvaluation()
     {
-        forLookout.ForEach(tell => tell());
-        forLookout.Clear();
-        looking = true;
-        var (watches, floor, cancel) = (book.Watches, book.Floor ?? since, life.Token);
-        _ = Task.Run(() => evaluator.LookAsync(watches, floor, cancel), cancel)
-            .PipeTo(Self, Self, success: found => new Looked(found, null), failure: e => new Looked(new AlertEntry(), e));
+        pendingEvaluatorUpdates.ForEach(tell => tell());
+        pendingEvaluatorUpdates.Clear();
+        isEvaluating = true;
+        var (watches, floor, cancel) = (state.Watches, state.Floor ?? since, shutdown.Token);
+        _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, cancel), cancel)
+            .PipeTo(Self, Self, success: found => new EvaluationFinished(found, null), failure: e => new EvaluationFinished(new AlertEntry(), e));
     }
 
-    private void Raise(Looked look)
+    private void HandleEvaluationResult(EvaluationFinished result)
     {
-        if (look.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
-            Log.Error(look.Failure, "Could not evaluate alerts for jobs; will retry.");
-        Write(Routing.Route(book, look.Found, Policy, Clock.Now()), () =>
+        if (result.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
+            Log.Error(result.Failure, "Could not evaluate alerts for jobs; will retry.");
+        Write(Routing.Route(state, result.Found, Policy, Clock.Now()), () =>
         {
-            AlertMeters.Raised(look.Found.Alerts);
-            looking = false;
+            AlertMeters.RecordRaised(result.Found.Alerts);
+            isEvaluating = false;
             Stash.UnstashAll();
-            if (look.Failure is null && evaluator.IsBehind) Look();
-            Send();
+            if (result.Failure is null && evaluator.IsBehind) StartEvaluation();
+            ProcessNotificationQueue();
         });
     }
 
-    private void Send() => Write(NotificationQueue.Revise(book, Policy, underWay, Clock.Now()), SendDue);
+    private void ProcessNotificationQueue() => Write(NotificationQueue.Revise(state, Policy, deliveriesInFlight, Clock.Now()), SendDue);
 
     private void SendDue()
     {
-        var due = Dispatch.Due(book, Policy, underWay, Clock.Now());
+        var due = Dispatch.StartDueDeliveries(state, Policy, deliveriesInFlight, Clock.Now());
         Write(due, () =>
         {
             foreach (var delivery in due.Deliveries)
             {
-                underWay.Add(delivery.Id);
-                var (message, cancel) = (book.MessageOf(delivery), life.Token);
+                deliveriesInFlight.Add(delivery.Id);
+                var (message, cancel) = (state.GetMessage(delivery), shutdown.Token);
                 _ = Task.Run(() => alerting.Sender().SendAsync(message, cancel), cancel).PipeTo(
-                    Self, Self, receipt => new Tried(delivery, receipt), _ => new Tried(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
+                    Self, Self, receipt => new DeliveryAttempted(delivery, receipt), _ => new DeliveryAttempted(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
             }
         });
     }
 
-    private void Settle(Tried tried)
+    private void HandleDeliveryResult(DeliveryAttempted result)
     {
-        if (!underWay.Remove(tried.Delivery.Id)) return;
-        var entry = Dispatch.Settle(book, tried.Delivery, tried.Receipt, Policy, Clock.Now());
+        if (!deliveriesInFlight.Remove(result.Delivery.Id)) return;
+        var entry = Dispatch.RecordResult(state, result.Delivery, result.Receipt, Policy, Clock.Now());
         var settled = entry.Deliveries[0];
-        AlertMeters.Tried(settled);
+        AlertMeters.RecordDeliveryAttempt(settled);
         if (settled.State == DeliveryState.Failed) Log.Error("Could not notify channel {0} of \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
-        Write(entry, Send);
+        Write(entry, ProcessNotificationQueue);
     }
 
-    private void Answer(AlertEntry entry, IActorRef asker) => Write(entry, () =>
+    private void PersistAndReply(AlertEntry entry, IActorRef asker) => Write(entry, () =>
     {
-        asker.Tell(AlertsShown.Of(Policy) with { Deliveries = entry.Deliveries });
-        Send();
+        asker.Tell(AlertsShown.FromPolicy(Policy) with { Deliveries = entry.Deliveries });
+        ProcessNotificationQueue();
     });
 
     private void Answer((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) => Write(decision.Entry, () => asker.Tell(decision.Answer));
@@ -193,10 +193,10 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     // The snapshot lets the journal drop the entries that still have the output, including those of alerts that are no longer kept.
     private void DeleteOutput(DeleteAlertOutput asked, IActorRef asker)
     {
-        var (entry, answer) = AlertControls.Decide(book, asked);
-        Write(entry with { Floor = book.Floor }, () =>
+        var (entry, answer) = AlertControls.Decide(state, asked);
+        Write(entry with { Floor = state.Floor }, () =>
         {
-            SaveState(book.Whole);
+            SaveState(state.Snapshot);
             asker.Tell(answer);
         });
     }
@@ -211,15 +211,15 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 
         Persist(entry, _ =>
         {
-            book.Apply(entry);
-            partitions.Publish(entry, book.Watches);
-            meters.Note(book);
-            if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
+            state.Apply(entry);
+            partitions.Publish(entry, state.Watches);
+            meters.UpdateGauges(state);
+            if (LastSequenceNr % SnapshotEvery == 0) SaveState(state.Snapshot);
             then();
         });
     }
 
-    private sealed record Looked(AlertEntry Found, Exception? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record EvaluationFinished(AlertEntry Found, Exception? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
-    private sealed record Tried(Delivery Delivery, Receipt Receipt) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record DeliveryAttempted(Delivery Delivery, Receipt Receipt) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -12,24 +12,24 @@ namespace Dcron.Actors.Alerts;
 /// <summary>Finds alert changes for the alert actor. It evaluates only jobs with new events and, in rotation, jobs with open incidents or SLAs. Not thread-safe. A failed evaluation loses no input.</summary>
 internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
 {
-    private const int NewsInLook = 250, TurnsInLook = 2000, ReadsAtOnce = 8;
+    private const int MaxChangedJobsPerEvaluation = 250, MaxPeriodicJobsPerEvaluation = 2000, MaxConcurrentReads = 8;
 
-    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2), StuckEvery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan NodeCheckInterval = TimeSpan.FromSeconds(2), StuckCheckInterval = TimeSpan.FromSeconds(5);
 
     // An alert without its output is better than none.
-    private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(8);
 
     // A newly started partition does not know which attempts have started until the executors report.
-    private static readonly TimeSpan LedgersWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LedgerGracePeriod = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan FloorBehind = TimeSpan.FromHours(1);
+    private static readonly TimeSpan FloorLag = TimeSpan.FromHours(1);
 
     private readonly ExpectedJobs expected = new(partitions, alerting.Client);
     private readonly ClusterIncidents cluster = new();
-    private readonly HashSet<int> unscanned = [.. Enumerable.Range(0, partitions.Partitions)];
-    private readonly Dictionary<JobId, ImmutableArray<Setback>> news = [];
-    private readonly Queue<JobId> urgent = [];
-    private readonly Queue<JobId> turns = [];
+    private readonly HashSet<int> unscanned = [.. Enumerable.Range(0, partitions.PartitionCount)];
+    private readonly Dictionary<JobId, ImmutableArray<RunFailure>> pendingSetbacks = [];
+    private readonly Queue<JobId> changedJobs = [];
+    private readonly Queue<JobId> periodicJobs = [];
 
     // An upload may finish without an event, so these jobs are evaluated periodically until then.
     private readonly HashSet<JobId> catchingUp = [];
@@ -37,90 +37,90 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     // The shell jobs in the current evaluation.
     private HashSet<JobId> shellJobs = [];
     private DateTimeOffset startsKnownAt;
-    private DateTimeOffset nodesAt;
-    private DateTimeOffset stuckAt;
+    private DateTimeOffset nextNodeCheckAt;
+    private DateTimeOffset nextStuckCheckAt;
 
-    public bool IsBehind => urgent.Count >= NewsInLook;
+    public bool IsBehind => changedJobs.Count >= MaxChangedJobsPerEvaluation;
 
     /// <summary>Schedules a scan of a restarted partition, whose last events may not have been sent.</summary>
     public void Rescan(int partition) => unscanned.Add(partition);
 
-    public void Note(JobId job, Setback? setback)
+    public void Enqueue(JobId job, RunFailure? setback)
     {
-        if (news.TryAdd(job, [])) urgent.Enqueue(job);
-        if (setback is not null && news[job].Length < JobState.LastKept) news[job] = news[job].Add(setback);
+        if (pendingSetbacks.TryAdd(job, [])) changedJobs.Enqueue(job);
+        if (setback is not null && pendingSetbacks[job].Length < JobState.MaxLastOutcomes) pendingSetbacks[job] = pendingSetbacks[job].Add(setback);
     }
 
-    public async Task<AlertEntry> LookAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
+    public async Task<AlertEntry> EvaluateAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
     {
         // A floor set under a wrong clock would hide every result until that time.
         var isSetBack = floor > clock.Now();
         if (isSetBack) floor = clock.Now() - ClockResets.Tolerance;
         await ScanAsync(floor, cancel);
-        if (turns.Count == 0)
+        if (periodicJobs.Count == 0)
         {
             var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key));
-            foreach (var job in firing.Union(expected.Names).Union(catchingUp)) turns.Enqueue(job);
+            foreach (var job in firing.Union(expected.Names).Union(catchingUp)) periodicJobs.Enqueue(job);
         }
 
         var now = clock.Now();
-        var found = await JudgeJobsAsync([.. urgent.Take(NewsInLook).Union(turns.Take(TurnsInLook))], watches, floor, now, cancel);
-        if (now.Reaches(nodesAt, NodesEvery))
+        var found = await EvaluateJobsAsync([.. changedJobs.Take(MaxChangedJobsPerEvaluation).Union(periodicJobs.Take(MaxPeriodicJobsPerEvaluation))], watches, floor, now, cancel);
+        if (now.HasReached(nextNodeCheckAt, NodeCheckInterval))
         {
-            nodesAt = now + NodesEvery;
-            found.Add(cluster.JudgeNodes(watches, await alerting.Client().ListNodesAsync(cancel), alerting.Policy.NodeGrace, now));
+            nextNodeCheckAt = now + NodeCheckInterval;
+            found.Add(cluster.EvaluateNodes(watches, await alerting.Client().ListNodesAsync(cancel), alerting.Policy.NodeGrace, now));
         }
 
-        var entry = AlertEntry.Of(found);
+        var entry = AlertEntry.Merge(found);
         var alerts = entry.Alerts.ToArray();
-        await ReadAsync(Enumerable.Range(0, alerts.Length).Select(Explaining), cancel);
+        await RunHistoryReadsAsync(Enumerable.Range(0, alerts.Length).Select(CreateOutputRead), cancel);
 
-        for (var i = 0; i < NewsInLook && urgent.TryDequeue(out var job); i++) news.Remove(job);
-        for (var i = 0; i < TurnsInLook && turns.Count > 0; i++) turns.Dequeue();
-        var isThrough = urgent.Count == 0 && turns.Count == 0;
+        for (var i = 0; i < MaxChangedJobsPerEvaluation && changedJobs.TryDequeue(out var job); i++) pendingSetbacks.Remove(job);
+        for (var i = 0; i < MaxPeriodicJobsPerEvaluation && periodicJobs.Count > 0; i++) periodicJobs.Dequeue();
+        var isCaughtUp = changedJobs.Count == 0 && periodicJobs.Count == 0;
         DateTimeOffset? newFloor = null;
         if (isSetBack) newFloor = floor;
-        else if (isThrough && now - floor > 2 * FloorBehind) newFloor = now - FloorBehind;
-        return entry.WithExplained([.. alerts]) with { Floor = newFloor };
+        else if (isCaughtUp && now - floor > 2 * FloorLag) newFloor = now - FloorLag;
+        return entry.WithEnrichedAlerts([.. alerts]) with { Floor = newFloor };
 
-        Func<CancellationToken, Task> Explaining(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
+        Func<CancellationToken, Task> CreateOutputRead(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
     }
 
     private async Task ScanAsync(DateTimeOffset floor, CancellationToken cancel)
     {
         foreach (var index in unscanned.ToList())
         {
-            foreach (var job in await partitions.ScanAsync(index, floor, cancel)) Note(job, null);
+            foreach (var job in await partitions.ScanAsync(index, floor, cancel)) Enqueue(job, null);
             unscanned.Remove(index);
-            startsKnownAt = clock.Now() + LedgersWithin;
+            startsKnownAt = clock.Now() + LedgerGracePeriod;
         }
 
-        if (!clock.Now().Reaches(stuckAt, StuckEvery)) return;
-        foreach (var job in await partitions.StuckAsync(cancel)) Note(job, null);
-        stuckAt = clock.Now() + StuckEvery;
+        if (!clock.Now().HasReached(nextStuckCheckAt, StuckCheckInterval)) return;
+        foreach (var job in await partitions.FindStuckJobsAsync(cancel)) Enqueue(job, null);
+        nextStuckCheckAt = clock.Now() + StuckCheckInterval;
     }
 
-    private async Task<List<AlertEntry>> JudgeJobsAsync(
+    private async Task<List<AlertEntry>> EvaluateJobsAsync(
         List<JobId> names, ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, DateTimeOffset now, CancellationToken cancel)
     {
-        var sights = await partitions.ReadAsync(names, cancel);
-        shellJobs = [.. sights.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
-        await ReadAsync(expected.Reads(sights.Values, now), cancel);
-        var shortNames = await ReadShortNamesAsync(sights.Values, cancel);
-        var gone = names.FindAll(name => !sights.ContainsKey(name));
+        var facts = await partitions.ReadAsync(names, cancel);
+        shellJobs = [.. facts.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
+        await RunHistoryReadsAsync(expected.CreateHistoryReads(facts.Values, now), cancel);
+        var shortNames = await ReadShortNamesAsync(facts.Values, cancel);
+        var gone = names.FindAll(name => !facts.ContainsKey(name));
         gone.ForEach(expected.Forget);
         catchingUp.ExceptWith(gone);
         List<AlertEntry> found =
-            [.. gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>().Select(watch => JobIncidents.Deleted(watch, now))];
-        foreach (var sight in sights.Values)
+            [.. gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>().Select(watch => JobIncidents.CloseForDeletedJob(watch, now))];
+        foreach (var jobFacts in facts.Values)
         {
-            var job = await expected.CompleteAsync(sight, now, cancel) with { Setbacks = news.GetValueOrDefault(sight.Name, []) };
+            var job = await expected.AddSlaFactsAsync(jobFacts, now, cancel) with { RecentFailures = pendingSetbacks.GetValueOrDefault(jobFacts.Name, []) };
             if (shortNames.TryGetValue(job.Name, out var shortName)) job = job with { ShortName = shortName.Value };
-            if (!now.Reaches(startsKnownAt, LedgersWithin) && sight.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
+            if (!now.HasReached(startsKnownAt, LedgerGracePeriod) && jobFacts.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
                 job = job with { Runs = [] };
             if (job.IsCatchingUp(now)) catchingUp.Add(job.Name);
             else catchingUp.Remove(job.Name);
-            found.Add(JobIncidents.Judge(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
+            found.Add(JobIncidents.Evaluate(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
         }
 
         return found;
@@ -131,7 +131,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     {
         var names = new Dictionary<JobId, JobId>();
         foreach (var job in jobs.Where(job => job.Definition.Crontab is not null))
-            if (JobId.TryOf(WatchedNames.ShortOf(job.Name.Value), out var shortName)) names[job.Name] = shortName;
+            if (JobId.TryOf(WatchedNames.GetShortName(job.Name.Value), out var shortName)) names[job.Name] = shortName;
         var taken = await partitions.ReadAsync(names.Values, cancel);
         return names.Where(name => !taken.ContainsKey(name.Value)).ToDictionary();
     }
@@ -153,16 +153,16 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         return AlertWords.WithOutput(alert with { Node = attempt.Id.Node }, output, alerting.Policy.OutputLines, hasExited);
     }
 
-    private async Task ReadAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)
+    private async Task RunHistoryReadsAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)
     {
         if (reads.ToList() is not { Count: > 0 } all) return;
-        using var patience = new CancellationTokenSource(HistoryWithin, clock);
-        var options = new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancel };
+        using var timeout = new CancellationTokenSource(HistoryTimeout, clock);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxConcurrentReads, CancellationToken = cancel };
         await Parallel.ForEachAsync(all, options, async (read, _) =>
         {
             try
             {
-                if (!patience.IsCancellationRequested) await read(patience.Token);
+                if (!timeout.IsCancellationRequested) await read(timeout.Token);
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {

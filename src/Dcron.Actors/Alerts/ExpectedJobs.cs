@@ -10,27 +10,27 @@ namespace Dcron.Actors.Alerts;
 /// <summary>Tracks jobs with SLAs and caches the data to evaluate them: recent runs, and the due time that must finish by the deadline.</summary>
 internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> client)
 {
-    private const int ReadsInLook = 50;
+    private const int MaxReadsPerEvaluation = 50;
 
     // Editing an upstream job raises no event for its dependents, so poll its time zone.
-    private static readonly TimeSpan ZoneEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ZoneRefreshInterval = TimeSpan.FromMinutes(1);
 
-    private readonly Dictionary<JobId, Known> jobs = [];
+    private readonly Dictionary<JobId, JobCache> jobs = [];
 
     public IEnumerable<JobId> Names => jobs.Keys;
 
     public void Forget(JobId job) => jobs.Remove(job);
 
     /// <summary>Creates history reads for jobs that have finished a run since their last read, least recently read first.</summary>
-    public IEnumerable<Func<CancellationToken, Task>> Reads(IEnumerable<JobAlertFacts> sights, DateTimeOffset now) =>
-        sights.Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
-            .Select(job => (Job: job, Known: KnownOf(job.Name)))
-            .Where(x => x.Known.Through != x.Job.Last.FirstOrDefault())
+    public IEnumerable<Func<CancellationToken, Task>> CreateHistoryReads(IEnumerable<JobAlertFacts> facts, DateTimeOffset now) =>
+        facts.Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
+            .Select(job => (Job: job, Known: GetOrAddCache(job.Name)))
+            .Where(x => x.Known.LatestResultAtRead != x.Job.Last.FirstOrDefault())
             .OrderBy(x => x.Known.ReadAt)
-            .Take(ReadsInLook)
-            .Select(x => (Func<CancellationToken, Task>)(cancel => ReadAsync(x.Job, x.Known, now, cancel)));
+            .Take(MaxReadsPerEvaluation)
+            .Select(x => (Func<CancellationToken, Task>)(cancel => ReadHistoryAsync(x.Job, x.Known, now, cancel)));
 
-    public async Task<JobAlertFacts> CompleteAsync(JobAlertFacts job, DateTimeOffset now, CancellationToken cancel)
+    public async Task<JobAlertFacts> AddSlaFactsAsync(JobAlertFacts job, DateTimeOffset now, CancellationToken cancel)
     {
         if (job.Definition.Expect == Expectations.None)
         {
@@ -38,34 +38,34 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
             return job;
         }
 
-        var known = KnownOf(job.Name);
+        var known = GetOrAddCache(job.Name);
         if (ExpectationRules.InheritsZone(job.Definition)) job = await WithUpstreamZoneAsync(job, known, now, cancel);
-        if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
-            (known.Owed, known.Deadline) = (ExpectationRules.Owed(job, deadline, await UpstreamAsync(job, cancel)), deadline);
-        var ended = known.Through == job.Last.FirstOrDefault() ? known.Ended : [];
-        return job with { Owed = known.Owed, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
+        if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
+            (known.RequiredDueTime, known.Deadline) = (ExpectationRules.FindRequiredDueTime(job, deadline, await ReadUpstreamJobsAsync(job, cancel)), deadline);
+        var ended = known.LatestResultAtRead == job.Last.FirstOrDefault() ? known.FinishedRuns : [];
+        return job with { RequiredDueTime = known.RequiredDueTime, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
     }
 
-    private async Task<JobAlertFacts> WithUpstreamZoneAsync(JobAlertFacts job, Known known, DateTimeOffset now, CancellationToken cancel)
+    private async Task<JobAlertFacts> WithUpstreamZoneAsync(JobAlertFacts job, JobCache known, DateTimeOffset now, CancellationToken cancel)
     {
-        if (known.ZoneReadAt <= job.UpdatedAt || (now - known.ZoneReadAt).Duration() >= ZoneEvery)
-            (known.Zone, known.ZoneReadAt) = (ExpectationRules.CommonZone((await UpstreamAsync(job, cancel)).Values), now);
+        if (known.ZoneReadAt <= job.UpdatedAt || (now - known.ZoneReadAt).Duration() >= ZoneRefreshInterval)
+            (known.Zone, known.ZoneReadAt) = (ExpectationRules.CommonZone((await ReadUpstreamJobsAsync(job, cancel)).Values), now);
         return job with { Definition = job.Definition with { Expect = job.Definition.Expect with { TimeZone = known.Zone } } };
     }
 
-    private Known KnownOf(JobId job) => jobs.TryGetValue(job, out var known) ? known : jobs[job] = new Known();
+    private JobCache GetOrAddCache(JobId job) => jobs.TryGetValue(job, out var known) ? known : jobs[job] = new JobCache();
 
-    private async Task ReadAsync(JobAlertFacts job, Known known, DateTimeOffset now, CancellationToken cancel)
+    private async Task ReadHistoryAsync(JobAlertFacts job, JobCache known, DateTimeOffset now, CancellationToken cancel)
     {
         known.ReadAt = now;
         // Read extra: the list begins with open executions, and some finished ones are failures.
-        var page = await client().ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.LearntFrom), cancel);
+        var page = await client().ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.MaxBaselineRuns), cancel);
         var ended = page.Items.Where(run => run.Outcome is not null && run.BelongsToJobCreatedAt(job.CreatedAt));
-        known.Ended = [.. ended.Select(run => RunTimes.Of(run, job.Definition, now))];
-        known.Through = job.Last.FirstOrDefault();
+        known.FinishedRuns = [.. ended.Select(run => RunTimes.FromExecution(run, job.Definition, now))];
+        known.LatestResultAtRead = job.Last.FirstOrDefault();
     }
 
-    private async Task<Dictionary<JobId, JobAlertFacts>> UpstreamAsync(JobAlertFacts job, CancellationToken cancel)
+    private async Task<Dictionary<JobId, JobAlertFacts>> ReadUpstreamJobsAsync(JobAlertFacts job, CancellationToken cancel)
     {
         Dictionary<JobId, JobAlertFacts> found = [];
         for (List<JobAlertFacts> level = [job]; level.Count > 0;)
@@ -77,18 +77,18 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         return found;
     }
 
-    private sealed class Known
+    private sealed class JobCache
     {
-        public ImmutableArray<RunTimes> Ended { get; set; } = [];
+        public ImmutableArray<RunTimes> FinishedRuns { get; set; } = [];
 
-        /// <summary>The job's latest result when <see cref="Ended"/> was read.</summary>
-        public LastOutcome? Through { get; set; }
+        /// <summary>The job's latest result when <see cref="FinishedRuns"/> was read.</summary>
+        public LastOutcome? LatestResultAtRead { get; set; }
         public DateTimeOffset ReadAt { get; set; }
         public string? Zone { get; set; }
 
         public DateTimeOffset ZoneReadAt { get; set; }
 
         public DateTimeOffset? Deadline { get; set; }
-        public DateTimeOffset? Owed { get; set; }
+        public DateTimeOffset? RequiredDueTime { get; set; }
     }
 }

@@ -12,18 +12,18 @@ namespace Dcron.Actors.Alerts;
 internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
 {
     // Small enough that a scan does not delay due jobs.
-    private const int ScanAtOnce = 2000;
+    private const int ScanBatchSize = 2000;
 
     private const int MaxDownstream = 20;
 
-    public int Partitions => partitions.Count;
+    public int PartitionCount => partitions.Count;
 
     /// <summary>Reads the facts of the given jobs, including open runs. Omits jobs that do not exist.</summary>
     public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
     {
         var parts = await Task.WhenAll(jobs.Distinct().GroupBy(job => job.PartitionOf(partitions.Count)).Select(part => AskAsync(
             part.Key,
-            (partition, now) => part.Select(partition.Jobs.Find).Where(job => job is { Deleted: false }).Select(job => Of(job!, partition, now)).ToList(),
+            (partition, now) => part.Select(partition.Jobs.Find).Where(job => job is { Deleted: false }).Select(job => CreateFacts(job!, partition, now)).ToList(),
             cancel)));
         return parts.SelectMany(part => part).ToDictionary(job => job.Name);
     }
@@ -34,31 +34,31 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         List<JobId> found = [];
         for (JobId? after = null; ;)
         {
-            var jobs = await AskAsync(index, (partition, _) => partition.Jobs.After(after, ScanAtOnce).ToList(), cancel);
+            var jobs = await AskAsync(index, (partition, _) => partition.Jobs.ListAfter(after, ScanBatchSize).ToList(), cancel);
             found.AddRange(
                 from job in jobs
                 where job.Definition.Expect != Expectations.None || job.Pause is { IsAutomatic: true } || OverlapStreak.Describe(job.Last) is not null
-                    || job.Last.Any(end => Instants.Later(end.At, job.CreatedAt) > since && Setback.Of(end) is not null)
+                    || job.Last.Any(end => Instants.Later(end.At, job.CreatedAt) > since && RunFailure.FromOutcome(end) is not null)
                 select job.Name);
-            if (jobs.Count <= ScanAtOnce) return found;
+            if (jobs.Count <= ScanBatchSize) return found;
             after = jobs[^1].Name;
         }
     }
 
     /// <summary>Finds jobs whose problem raises no event: they are not running, or have an attempt that runs far too long.</summary>
-    public async Task<IEnumerable<JobId>> StuckAsync(CancellationToken cancel)
+    public async Task<IEnumerable<JobId>> FindStuckJobsAsync(CancellationToken cancel)
     {
-        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, Stuck, cancel)));
+        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, FindStuckJobs, cancel)));
         return parts.SelectMany(part => part);
 
-        static List<JobId> Stuck(Partition partition, DateTimeOffset now) =>
+        static List<JobId> FindStuckJobs(Partition partition, DateTimeOffset now) =>
         [
             .. partition.Outcomes.Jobs,
             .. from started in partition.Started
-               where now - started.Value > DurationRecord.Shortest
+               where now - started.Value > DefaultDurationLimit.MinLimit
                let job = partition.Jobs.Find(started.Key.Execution.Job)
                where job is { Deleted: false } && partition.Quarantine.FaultOf(job.Name) is null
-               where DurationRecord.WhyExceeded(job.Definition, DurationsOf(job, partition), now - started.Value, now) is not null
+               where DefaultDurationLimit.WhyExceeded(job.Definition, DurationsOf(job, partition), now - started.Value, now) is not null
                select job.Name,
         ];
     }
@@ -79,7 +79,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ? null
             : job.Counters.Durations;
 
-    public static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now)
+    public static JobAlertFacts CreateFacts(JobState job, Partition partition, DateTimeOffset now)
     {
         var isQuarantined = partition.Quarantine.FaultOf(job.Name) is not null;
         var durations = DurationsOf(job, partition);
@@ -92,22 +92,22 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             Open = [.. job.Open.Select(open => open.Id)],
             OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
             FirstUnreported = job.Pause is null && !isQuarantined ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt) : null,
-            Downstream = Downstream(job.Name, partition),
+            Downstream = FindDownstreamJobs(job.Name, partition),
             Durations = durations,
             Problem = partition.Outcomes.ProblemOf(job, now),
             IsSettled = partition.Outcomes.IsSettled,
             Runs = needsRuns
-                ? [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))]
+                ? [.. JobViews.ForOpenExecutions(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.FromExecution(open, job.Definition, now))]
                 : [],
         };
     }
 
-    private static ImmutableArray<string> Downstream(JobId job, Partition partition)
+    private static ImmutableArray<string> FindDownstreamJobs(JobId job, Partition partition)
     {
-        if (!partition.Followers.ContainsKey(job)) return [];
+        if (!partition.Dependents.ContainsKey(job)) return [];
         List<JobId> found = [job];
         for (var i = 0; i < found.Count; i++)
-            found.AddRange([.. partition.Followers.GetValueOrDefault(found[i], []).Except(found).Take(MaxDownstream + 1 - found.Count)]);
+            found.AddRange([.. partition.Dependents.GetValueOrDefault(found[i], []).Except(found).Take(MaxDownstream + 1 - found.Count)]);
         return [.. found.Skip(1).Select(name => name.Value)];
     }
 

@@ -12,9 +12,9 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     public const string Name = "audit";
 
     // Limits the entries scanned per page, so that a search with few matches still returns in time.
-    private const int Step = 200, MaxSteps = 25;
+    private const int ScanBatchSize = 200, MaxScanBatches = 25;
 
-    private static readonly TimeSpan TrimEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan TrimInterval = TimeSpan.FromHours(1);
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private long? trimmedAt;
@@ -23,16 +23,16 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     {
         switch (message)
         {
-            case WriteAudit write: Answer(() => WriteAsync(write)); break;
-            case ReadAudit read: Answer(() => ReadAsync(read)); break;
+            case WriteAudit write: ReplyAndTrimIfDue(() => WriteAsync(write)); break;
+            case ReadAudit read: ReplyAndTrimIfDue(() => ReadAsync(read)); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Answer(Func<Task<AuditAnswer>> work)
+    private void ReplyAndTrimIfDue(Func<Task<AuditAnswer>> work)
     {
         _ = Task.Run(work).PipeTo(Sender, Self, failure: fault => new AuditAnswer([], Failure: fault.Message));
-        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimEvery)) return;
+        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimInterval)) return;
         trimmedAt = clock.GetTimestamp();
         _ = Task.Run(TrimAsync);
     }
@@ -46,16 +46,16 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
     private async Task<AuditAnswer> ReadAsync(ReadAudit read)
     {
         var (query, found) = (read.Query, new List<AuditEntry>());
-        var next = read.Cursor ?? (query.To is { } to ? AuditEntry.IdFrom(to.AddMilliseconds(1)) : null);
-        for (var step = 0; step < MaxSteps && found.Count < read.Limit; step++)
+        var next = read.Cursor ?? (query.To is { } to ? AuditEntry.GetIdPrefix(to.AddMilliseconds(1)) : null);
+        for (var step = 0; step < MaxScanBatches && found.Count < read.Limit; step++)
         {
-            var some = await store.ReadAsync(query.Thing, next, Step, CancellationToken.None);
+            var some = await store.ReadAsync(query.Thing, next, ScanBatchSize, CancellationToken.None);
             found.AddRange(some.Where(query.Matches));
-            next = some.Count < Step || some[^1].At < query.From ? null : some[^1].Id;
+            next = some.Count < ScanBatchSize || some[^1].At < query.From ? null : some[^1].Id;
             if (next is null) break;
         }
 
-        var page = AuditSize.Batches(found, read.Limit).FirstOrDefault([]);
+        var page = AuditSize.SplitIntoBatches(found, read.Limit).FirstOrDefault([]);
         return new AuditAnswer([.. page], page.Count < found.Count ? page[^1].Id : next);
     }
 

@@ -10,9 +10,9 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     private const int MaxBatch = 200;
 
     private readonly Lock gate = new();
-    private Dictionary<string, AuditEntry> waiting = [];
-    private Task written = Task.CompletedTask;
-    private volatile ICanTell? answeredLast;
+    private Dictionary<string, AuditEntry> pendingEntries = [];
+    private Task lastWrite = Task.CompletedTask;
+    private volatile ICanTell? lastResponder;
 
     /// <summary>Completes when the entry is durable.</summary>
     /// <exception cref="SchedulerUnavailableException">The entry may or may not have been written.</exception>
@@ -20,9 +20,9 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     {
         lock (gate)
         {
-            if (waiting.Count == 0) written = WriteAfterAsync(written);
-            waiting[entry.Id] = entry;
-            return written;
+            if (pendingEntries.Count == 0) lastWrite = WriteAfterAsync(lastWrite);
+            pendingEntries[entry.Id] = entry;
+            return lastWrite;
         }
     }
 
@@ -30,14 +30,14 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     public async Task<AuditAnswer> AskAsync(object message, CancellationToken cancel)
     {
         var why = "no scheduler node is up.";
-        foreach (var audit in audits().OrderByDescending(audit => audit.Equals(answeredLast)))
+        foreach (var audit in audits().OrderByDescending(audit => audit.Equals(lastResponder)))
         {
             try
             {
                 var answer = await audit.Ask<AuditAnswer>(message, timeout, cancel);
                 if (answer.Failure is null)
                 {
-                    answeredLast = audit;
+                    lastResponder = audit;
                     return answer;
                 }
 
@@ -56,7 +56,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Dictionary<string, AuditEntry> taken;
-        lock (gate) (taken, waiting) = (waiting, []);
-        foreach (var batch in AuditSize.Batches(taken.Values, MaxBatch)) await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
+        lock (gate) (taken, pendingEntries) = (pendingEntries, []);
+        foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxBatch)) await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
     }
 }

@@ -8,40 +8,40 @@ namespace Dcron.Actors.Audit;
 /// <summary>A node's <see cref="IAudit"/>. Outcomes and events that cannot be written are buffered and retried. If the buffer is full, they go to the node's log.</summary>
 public sealed class AuditLog : IAudit, IDisposable
 {
-    public static readonly TimeSpan RepeatEvery = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan RetryInterval = TimeSpan.FromSeconds(5);
 
-    private const int MaxOwed = 2000;
+    private const int MaxPendingEntries = 2000;
 
     private readonly AuditLink link;
     private readonly string node;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log;
-    private readonly ITimer repeating;
+    private readonly ITimer retryTimer;
     private readonly string process = RandomNumberGenerator.GetHexString(8, lowercase: true);
     private readonly Lock gate = new();
     private readonly AuditTally tally = new();
-    private readonly Dictionary<string, AuditEntry> owed = [];
-    private uint number;
+    private readonly Dictionary<string, AuditEntry> pendingEntries = [];
+    private uint sequenceNumber;
 
     public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
     {
         (this.link, this.node, this.clock, this.log) = (link, node, clock, log);
-        repeating = clock.CreateTimer(state => _ = RepeatAsync(), null, RepeatEvery, RepeatEvery);
+        retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);
     }
 
-    public bool IsOn => true;
+    public bool IsEnabled => true;
 
     public async Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel)
     {
         cancel.ThrowIfCancellationRequested();
-        var entry = Stamped(asked with { Outcome = AuditOutcome.Unknown });
+        var entry = WithIdAndTimestamp(asked with { Outcome = AuditOutcome.Unknown });
         try
         {
             await link.WriteAsync(entry);
         }
         catch (SchedulerUnavailableException fault)
         {
-            Owe(entry.Ended(AuditOutcome.Failed, "the audit log was unavailable"));
+            BufferEntry(entry.WithOutcome(AuditOutcome.Failed, "the audit log was unavailable"));
             throw new SchedulerUnavailableException(
                 $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}", fault) { ChangedNothing = true };
         }
@@ -49,23 +49,23 @@ public sealed class AuditLog : IAudit, IDisposable
         try
         {
             var answer = await change();
-            await KeepAsync(AuditSize.Bounded(ended(entry, answer)));
+            await WriteOrBufferAsync(AuditSize.Truncate(ended(entry, answer)));
             return answer;
         }
         catch (Exception fault) when (fault is not (SchedulerUnavailableException or OperationCanceledException))
         {
-            await KeepAsync(AuditSize.Bounded(entry.Ended(AuditOutcome.Failed, fault.Message)));
+            await WriteOrBufferAsync(AuditSize.Truncate(entry.WithOutcome(AuditOutcome.Failed, fault.Message)));
             throw;
         }
     }
 
-    public void Note(AuditEntry entry)
+    public void RecordEvent(AuditEntry entry)
     {
         lock (gate)
         {
-            var counted = tally.Add(Stamped(entry));
-            if (counted.Count == 1) _ = KeepAsync(counted);
-            else Owe(counted);
+            var counted = tally.Add(WithIdAndTimestamp(entry));
+            if (counted.Count == 1) _ = WriteOrBufferAsync(counted);
+            else BufferEntry(counted);
         }
     }
 
@@ -78,30 +78,30 @@ public sealed class AuditLog : IAudit, IDisposable
     /// <summary>Retries pending entries once at shutdown, and logs those that remain.</summary>
     public async Task CloseAsync(TimeSpan within)
     {
-        await RepeatAsync().WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await RetryPendingAsync().WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         lock (gate)
         {
-            foreach (var entry in owed.Values) GiveUp(entry);
-            owed.Clear();
+            foreach (var entry in pendingEntries.Values) LogDroppedEntry(entry);
+            pendingEntries.Clear();
         }
     }
 
-    public void Dispose() => repeating.Dispose();
+    public void Dispose() => retryTimer.Dispose();
 
-    private AuditEntry Stamped(AuditEntry entry)
+    private AuditEntry WithIdAndTimestamp(AuditEntry entry)
     {
         var now = clock.Now();
-        return AuditSize.Bounded(entry) with { Id = $"{AuditEntry.IdFrom(now)}-{process}{Interlocked.Increment(ref number):x8}", At = now, Node = node };
+        return AuditSize.Truncate(entry) with { Id = $"{AuditEntry.GetIdPrefix(now)}-{process}{Interlocked.Increment(ref sequenceNumber):x8}", At = now, Node = node };
     }
 
-    private Task RepeatAsync()
+    private Task RetryPendingAsync()
     {
-        lock (gate) return Task.WhenAll(owed.Values.ToList().ConvertAll(KeepAsync));
+        lock (gate) return Task.WhenAll(pendingEntries.Values.ToList().ConvertAll(WriteOrBufferAsync));
     }
 
-    private async Task KeepAsync(AuditEntry entry)
+    private async Task WriteOrBufferAsync(AuditEntry entry)
     {
-        Owe(entry);
+        BufferEntry(entry);
         try
         {
             await link.WriteAsync(entry);
@@ -114,19 +114,19 @@ public sealed class AuditLog : IAudit, IDisposable
         lock (gate)
         {
             // The buffered entry may have been replaced by one with a higher count.
-            if (ReferenceEquals(owed.GetValueOrDefault(entry.Id), entry)) owed.Remove(entry.Id);
+            if (ReferenceEquals(pendingEntries.GetValueOrDefault(entry.Id), entry)) pendingEntries.Remove(entry.Id);
         }
     }
 
-    private void Owe(AuditEntry entry)
+    private void BufferEntry(AuditEntry entry)
     {
         lock (gate)
         {
-            if (owed.Count < MaxOwed || owed.ContainsKey(entry.Id)) owed[entry.Id] = entry;
-            else GiveUp(entry);
+            if (pendingEntries.Count < MaxPendingEntries || pendingEntries.ContainsKey(entry.Id)) pendingEntries[entry.Id] = entry;
+            else LogDroppedEntry(entry);
         }
     }
 
-    private void GiveUp(AuditEntry entry) =>
+    private void LogDroppedEntry(AuditEntry entry) =>
         log.Warning("This entry or its outcome may be missing from the audit log: {0}", AuditJson.ToText(entry with { Before = null, After = null }));
 }

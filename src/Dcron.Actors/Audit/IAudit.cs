@@ -6,7 +6,7 @@ namespace Dcron.Actors.Audit;
 public interface IAudit
 {
     /// <summary>False if this node has auditing disabled.</summary>
-    bool IsOn { get; }
+    bool IsEnabled { get; }
 
     /// <summary>Durably records the request, performs the change, then records its outcome, so that no change goes unaudited.</summary>
     /// <param name="ended">Adds the outcome to the entry.</param>
@@ -14,7 +14,7 @@ public interface IAudit
     Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel);
 
     /// <summary>Records an event that changes nothing, such as a refusal or a sign-in, without waiting. Repeated events are aggregated into a count.</summary>
-    void Note(AuditEntry entry);
+    void RecordEvent(AuditEntry entry);
 
     /// <summary>Lists entries, newest first. A page may be shorter than the limit. Only the last page has no next cursor.</summary>
     /// <exception cref="Dcron.Actors.Protocol.SchedulerUnavailableException"/>

@@ -28,12 +28,12 @@ public sealed record BackupFile(
     // The node has to keep running, and the restored jobs need memory too.
     private static long MaxPagesBytes => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 2;
 
-    private static WireType PageRow => WireTable.ByType[typeof(BackupPage)];
+    private static WireType PageWireType => WireTable.ByType[typeof(BackupPage)];
 
-    public static BackupFile Of(DateTimeOffset at, BackupContents contents, IReadOnlyList<ReadOnlyMemory<byte>> pages)
+    public static BackupFile Create(DateTimeOffset at, BackupContents contents, IReadOnlyList<ReadOnlyMemory<byte>> pages)
     {
         var file = new BackupFile(Format, ThisRelease, at, contents, "", pages);
-        return file with { Sha256 = file.Checksum() };
+        return file with { Sha256 = file.ComputeChecksum() };
     }
 
     /// <exception cref="InvalidDataException">The input is not a backup, or is truncated, damaged or from a newer release.</exception>
@@ -59,22 +59,22 @@ public sealed record BackupFile(
         try
         {
             // Reject a newer release even in the same format, because unknown job fields would be dropped silently.
-            if (JsonSerializer.Deserialize<Head>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
+            if (JsonSerializer.Deserialize<Header>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
                 throw new InvalidDataException(
                     $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first.");
             var file = JsonSerializer.Deserialize<BackupFile>(bytes, Json)! with { Pages = pages };
-            return file.Sha256 == file.Checksum() ? file : throw Damaged("its checksum does not match");
+            return file.Sha256 == file.ComputeChecksum() ? file : throw DamagedError("its checksum does not match");
         }
         catch (JsonException e)
         {
-            throw Damaged($"a field is missing or invalid at {e.Path}");
+            throw DamagedError($"a field is missing or invalid at {e.Path}");
         }
     }
 
     internal static byte[] Compress(BackupPage page)
     {
         var bytes = new MemoryStream();
-        using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal)) zip.Write(PageRow.Write(page));
+        using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal)) zip.Write(PageWireType.Write(page));
         return bytes.ToArray();
     }
 
@@ -88,7 +88,7 @@ public sealed record BackupFile(
             {
                 using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
                 var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
-                return length < plain.Length ? (BackupPage)PageRow.Read(plain[..length]) : throw new InvalidDataException("It is too large.");
+                return length < plain.Length ? (BackupPage)PageWireType.Read(plain[..length]) : throw new InvalidDataException("It is too large.");
             }
             catch (Exception e)
             {
@@ -97,12 +97,12 @@ public sealed record BackupFile(
         });
     }
 
-    internal static InvalidDataException NoBackup() =>
+    internal static InvalidDataException NotABackupError() =>
         new("This is not a Dcron backup. Create one with 'dcron backup create'. To load a file from 'dcron export', use 'dcron import'.");
 
-    internal static InvalidDataException Damaged(string how) => new($"The backup is damaged: {how}. Use another copy.");
+    internal static InvalidDataException DamagedError(string how) => new($"The backup is damaged: {how}. Use another copy.");
 
-    private string Checksum()
+    private string ComputeChecksum()
     {
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
         hash.AppendData(Encoding.UTF8.GetBytes($"{DcronBackup} {Release} {CreatedAt.ToUnixTimeMilliseconds()}"));
@@ -111,5 +111,5 @@ public sealed record BackupFile(
     }
 
     /// <summary>The fields that every future format must keep.</summary>
-    private sealed record Head(int DcronBackup, Version Release);
+    private sealed record Header(int DcronBackup, Version Release);
 }

@@ -44,15 +44,15 @@ internal sealed class BackupFileReader(long maxPagesBytes)
     {
         Parse();
         if (received == 0) throw new InvalidDataException("The backup is empty. Use another copy.");
-        if (!isComplete) throw OrNoBackup(new InvalidDataException($"The backup is truncated after {received} bytes. Use another copy."));
-        return HasMarker ? BackupFile.Parse(head.WrittenSpan, pages) : throw BackupFile.NoBackup();
+        if (!isComplete) throw ChooseError(new InvalidDataException($"The backup is truncated after {received} bytes. Use another copy."));
+        return HasMarker ? BackupFile.Parse(head.WrittenSpan, pages) : throw BackupFile.NotABackupError();
     }
 
     private bool HasMarker => head.WrittenSpan.IndexOf(Marker) >= 0 || pending.AsSpan(0, pendingLength).IndexOf(Marker) >= 0;
 
     private static ReadOnlySpan<byte> Marker => "\"dcronBackup\""u8;
 
-    private InvalidDataException OrNoBackup(InvalidDataException problem) => HasMarker ? problem : BackupFile.NoBackup();
+    private InvalidDataException ChooseError(InvalidDataException problem) => HasMarker ? problem : BackupFile.NotABackupError();
 
     private void Parse()
     {
@@ -67,31 +67,31 @@ internal sealed class BackupFileReader(long maxPagesBytes)
         var reader = new Utf8JsonReader(bytes, isFinalBlock: false, state);
         try
         {
-            for (var from = 0; reader.Read(); from = (int)reader.BytesConsumed) Take(ref reader, bytes[from..(int)reader.BytesConsumed]);
+            for (var from = 0; reader.Read(); from = (int)reader.BytesConsumed) HandleToken(ref reader, bytes[from..(int)reader.BytesConsumed]);
         }
         catch (JsonException e)
         {
-            throw OrNoBackup(BackupFile.Damaged($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}"));
+            throw ChooseError(BackupFile.DamagedError($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}"));
         }
 
         var rest = bytes[(int)reader.BytesConsumed..];
         rest.CopyTo(pending);
         (state, pendingLength) = (reader.CurrentState, rest.Length);
-        if (received - pagesText > MaxOtherBytes) throw OrNoBackup(BackupFile.Damaged($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
+        if (received - pagesText > MaxOtherBytes) throw ChooseError(BackupFile.DamagedError($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
     }
 
     /// <param name="text">The token, with the separator before it.</param>
-    private void Take(ref Utf8JsonReader reader, ReadOnlySpan<byte> text)
+    private void HandleToken(ref Utf8JsonReader reader, ReadOnlySpan<byte> text)
     {
         if (reader is { CurrentDepth: 1, TokenType: JsonTokenType.PropertyName }) isPagesMember = Ascii.EqualsIgnoreCase(reader.ValueSpan, "pages"u8);
         isComplete = reader is { CurrentDepth: 0, TokenType: JsonTokenType.EndObject };
-        if (isPagesMember && reader.CurrentDepth == 2) TakePage(ref reader);
+        if (isPagesMember && reader.CurrentDepth == 2) AddPage(ref reader);
         else head.Write(text);
     }
 
-    private void TakePage(ref Utf8JsonReader reader)
+    private void AddPage(ref Utf8JsonReader reader)
     {
-        var page = Decode(ref reader) ?? throw OrNoBackup(BackupFile.Damaged($"page {pages.Count + 1} is not Base64 text"));
+        var page = Decode(ref reader) ?? throw ChooseError(BackupFile.DamagedError($"page {pages.Count + 1} is not Base64 text"));
         (pagesText, pagesBytes) = (pagesText + reader.ValueSpan.Length, pagesBytes + page.Length + PageOverhead);
         if (pagesBytes > maxPagesBytes)
             throw new InvalidDataException($"The backup needs more than {maxPagesBytes >> 20} MiB of memory. Restore it through a node with more memory.");

@@ -14,8 +14,8 @@ namespace Dcron.Actors.Backups;
 // A restore takes many writes. A cluster-wide pause that names the backup covers all of them, so that nothing runs in a partly restored cluster, users see why, and only the same restore can resume.
 public sealed partial class ClusterBackups
 {
-    private const string Unfinished = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
-    private const string Unknown =
+    private const string IncompleteAdvice = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
+    private const string UnknownOutcomeAdvice =
         "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs; otherwise it has finished, and jobs may run.";
 
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
@@ -24,56 +24,56 @@ public sealed partial class ClusterBackups
         var (tokens, channels) = (new List<AccessToken>(), new List<ManagedChannel>());
         foreach (var page in backup.ReadPages())
         {
-            contents = contents.With(page);
+            contents = contents.AddPage(page);
             underWay.AddRange(page.UnderWay.Select(id => id.ToString()));
             tokens.AddRange(page.Tokens);
             channels.AddRange(page.Channels);
-            pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && Holds(pause));
+            pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && IsActive(pause));
         }
 
-        var made = Instants.Text(backup.CreatedAt);
-        var mark = $"the restore of backup {backup.Sha256[..12]} of {made}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
+        var createdAt = Instants.Text(backup.CreatedAt);
+        var pauseReason = $"the restore of backup {backup.Sha256[..12]} of {createdAt}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
         await CheckReleasesAsync(cancel);
-        var goesOn = await CheckEmptyAsync(mark, cancel);
-        if (tokens.Count > 0) await CheckRoomAsync(tokens, cancel);
+        var isResuming = await EnsureEmptyOrResumableAsync(pauseReason, cancel);
+        if (tokens.Count > 0) await CheckTokenCapacityAsync(tokens, cancel);
 
         SetPause? finalPause = null;
-        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused)) finalPause = Asked(pauseOfAll);
-        else if (wish.Paused) finalPause = new SetPause(null, $"restored from the backup of {made}", By: "", Until: null);
-        List<string> notes = [$"Runs due since {made} " + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped.")];
-        if (goesOn) notes.Add("This continues an incomplete restore.");
-        if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
+        if (pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused)) finalPause = ToSetPause(pauseOfAll);
+        else if (wish.Paused) finalPause = new SetPause(null, $"restored from the backup of {createdAt}", By: "", Until: null);
+        List<string> notes = [$"Runs due since {createdAt} " + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped.")];
+        if (isResuming) notes.Add("This continues an incomplete restore.");
+        if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Summarize(underWay)}.");
         if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
         if (channels.Count > 0) notes.AddRange(await CheckChannelsAsync(channels, cancel));
         if (finalPause is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
-        if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, finalPause, cancel));
+        if (!wish.DryRun) notes.AddRange(await WriteBackupAsync(backup, wish, pauseReason, finalPause, cancel));
         return new Restored(contents, notes);
     }
 
-    private static bool IsOfRestore(PauseRule pause) => pause is { Label: null, By: ClusterFindings.Restorer };
+    private static bool IsRestorePause(PauseRule pause) => pause is { Label: null, By: ClusterFindings.RestorePauseAuthor };
 
-    private static SetPause Asked(PauseRule pause) =>
+    private static SetPause ToSetPause(PauseRule pause) =>
         new(pause.Label, pause.Reason, pause.By, pause.Until) { At = pause.At, ByAdministrator = pause.ByAdministrator };
 
-    private bool Holds(PauseRule pause) => !(pause.Until <= clock.Now());
+    private bool IsActive(PauseRule pause) => !(pause.Until <= clock.Now());
 
     /// <returns>True if this resumes an interrupted restore, or false if the cluster is empty.</returns>
-    private async Task<bool> CheckEmptyAsync(string mark, CancellationToken cancel)
+    private async Task<bool> EnsureEmptyOrResumableAsync(string pauseReason, CancellationToken cancel)
     {
-        var pauses = await PausesAsync(cancel);
-        if (pauses.FirstOrDefault(IsOfRestore) is { } begun)
-            return begun.Reason == mark ? true : throw new BackupRefusedException(
+        var pauses = await ReadPausesAsync(cancel);
+        if (pauses.FirstOrDefault(IsRestorePause) is { } begun)
+            return begun.Reason == pauseReason ? true : throw new BackupRefusedException(
                 $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store.");
 
-        var found = (await SomeUnwatchedJobsAsync(cancel)).Select(job => $"the job '{job.Definition.Name}'")
+        var found = (await FindFirstUnwatchedJobsAsync(cancel)).Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
-            .Concat(pauses.Select(pause => $"a pause of {pause.Covers}"));
+            .Concat(pauses.Select(pause => $"a pause of {pause.ScopeDescription}"));
         return found.FirstOrDefault() is not { } thing ? false : throw new BackupRefusedException(
             $"The cluster is not empty: it has {thing}. Backups are never merged: restore into a cluster with no jobs, calendars or pauses.");
     }
 
     // Nodes declare their watched crontabs as soon as a new cluster starts, so those jobs must not prevent a restore.
-    private async Task<IEnumerable<JobView>> SomeUnwatchedJobsAsync(CancellationToken cancel)
+    private async Task<IEnumerable<JobView>> FindFirstUnwatchedJobsAsync(CancellationToken cancel)
     {
         for (JobId? after = null; ;)
         {
@@ -104,58 +104,58 @@ public sealed partial class ClusterBackups
         return notes;
     }
 
-    private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)
+    private async Task CheckTokenCapacityAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
-        var book = TokenState.Empty.Apply(new TokenEntry(await TokensAsync(cancel), []));
+        var book = TokenState.Empty.Apply(new TokenEntry(await ReadTokensAsync(cancel), []));
         if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why) throw new BackupRefusedException(why);
     }
 
-    /// <param name="then">The pause that replaces the restore's own, or null to let jobs run.</param>
-    private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreRequest wish, string mark, SetPause? then, CancellationToken cancel)
+    /// <param name="finalPause">The pause that replaces the restore's own, or null to let jobs run.</param>
+    private async Task<IEnumerable<string>> WriteBackupAsync(BackupFile backup, RestoreRequest request, string pauseReason, SetPause? finalPause, CancellationToken cancel)
     {
         var (notes, kept) = (new List<string>(), new List<string>());
         try
         {
-            await PatientlyAsync(() => client.PauseJobsAsync(new SetPause(null, mark, ClusterFindings.Restorer, Until: null), cancel));
+            await RetryAsync(() => client.PauseJobsAsync(new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null), cancel));
             foreach (var page in backup.ReadPages())
             {
-                await WriteSharedAsync(page, cancel);
-                kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => WriteAsync(job, wish, cancel)))).OfType<string>());
+                await WriteClusterStateAsync(page, cancel);
+                kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => RestoreJobAsync(job, request, cancel)))).OfType<string>());
                 if (!page.Troubles.IsEmpty) await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
 
             // A user may have replaced the cluster-wide pause meanwhile.
-            if ((await PausesAsync(cancel)).Any(pause => pause.Reason == mark))
-                await PatientlyAsync(() => then is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(then, cancel));
+            if ((await ReadPausesAsync(cancel)).Any(pause => pause.Reason == pauseReason))
+                await RetryAsync(() => finalPause is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(finalPause, cancel));
             else notes.Add("The cluster-wide pause was changed during the restore and was left as it is.");
         }
         catch (SchedulerUnavailableException e)
         {
-            throw new SchedulerUnavailableException($"{e.Message} {Unknown}", e);
+            throw new SchedulerUnavailableException($"{e.Message} {UnknownOutcomeAdvice}", e);
         }
 
-        return kept.Count == 0 ? notes : notes.Append($"Already present and left unchanged: {NameList.Some(kept)}.");
+        return kept.Count == 0 ? notes : notes.Append($"Already present and left unchanged: {NameList.Summarize(kept)}.");
     }
 
-    private async Task WriteSharedAsync(BackupPage page, CancellationToken cancel)
+    private async Task WriteClusterStateAsync(BackupPage page, CancellationToken cancel)
     {
         foreach (var drain in page.Drains) await AskAsync<DrainAnswer>(new DrainNode(drain.Node, drain.Reason, drain.By) { At = drain.At }, cancel);
-        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && Holds(pause))) await AskAsync<PauseAnswer>(Asked(pause), cancel);
+        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && IsActive(pause))) await AskAsync<PauseAnswer>(ToSetPause(pause), cancel);
         foreach (var calendar in page.Calendars)
         {
             if (await AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel) is CalendarReply.Refused refused)
-                throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {Unfinished}");
+                throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {IncompleteAdvice}");
         }
 
         if (!page.Channels.IsEmpty && await AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel) is { Refusal: [_, ..] refusal })
-            throw new BackupRefusedException($"{refusal} {Unfinished}");
+            throw new BackupRefusedException($"{refusal} {IncompleteAdvice}");
         if (!page.Tokens.IsEmpty && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why)
-            throw new BackupRefusedException($"{why} {Unfinished}");
+            throw new BackupRefusedException($"{why} {IncompleteAdvice}");
     }
 
     /// <summary>A watched job that its node has declared again takes only its pause from the backup.</summary>
     /// <returns>The job's name if the pause could not be set, otherwise null.</returns>
-    private async Task<string?> PauseAsync(JobState job, CancellationToken cancel)
+    private async Task<string?> RestoreJobPauseAsync(JobState job, CancellationToken cancel)
     {
         if (job.Pause is not { Rule: null } own || own.Until <= clock.Now()) return null;
         var author = own.ByAdministrator ? new Caller(CallerKind.Person, own.By, Role.Administrator, []) : null;
@@ -164,15 +164,15 @@ public sealed partial class ClusterBackups
     }
 
     /// <returns>The job's name if it already existed, otherwise null.</returns>
-    private async Task<string?> WriteAsync(JobState job, RestoreRequest wish, CancellationToken cancel)
+    private async Task<string?> RestoreJobAsync(JobState job, RestoreRequest request, CancellationToken cancel)
     {
-        var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = wish.CatchUp };
+        var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = request.CatchUp };
         try
         {
             return await AskAsync<JobReply>(put, cancel) switch
             {
-                JobReply.Refused refused => throw new BackupRefusedException($"Job '{job.Name}': {refused.Reason}. {Unfinished}"),
-                JobReply.Accepted { Change: JobChange.None } when job is { Deleted: false, Definition.Crontab: not null } => await PauseAsync(job, cancel),
+                JobReply.Refused refused => throw new BackupRefusedException($"Job '{job.Name}': {refused.Reason}. {IncompleteAdvice}"),
+                JobReply.Accepted { Change: JobChange.None } when job is { Deleted: false, Definition.Crontab: not null } => await RestoreJobPauseAsync(job, cancel),
                 JobReply.Accepted { Change: JobChange.None } when !job.Deleted => job.Name.Value,
                 _ => null,
             };
@@ -181,7 +181,7 @@ public sealed partial class ClusterBackups
         catch (SchedulerUnavailableException) when (MessageSize.OfMessage(put) > MessageSize.MaxBytes)
         {
             throw new BackupRefusedException(
-                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {Unfinished}");
+                $"Job '{job.Name}' is too large for a message between nodes: send the restore to the node of the active scheduler. {IncompleteAdvice}");
         }
     }
 }

@@ -18,38 +18,38 @@ namespace Dcron.Actors.Backups;
 public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, ChannelCopy channelCopy, TimeSpan timeout, TimeProvider clock) : IBackups
 {
     // Enough to outlast a failover. All requests here are idempotent.
-    private const int Tries = 6;
+    private const int MaxAttempts = 6;
 
     public async Task<BackupFile> CreateAsync(CancellationToken cancel)
     {
         var partitions = (await CheckReleasesAsync(cancel)).Partitions;
         var (at, contents, pages) = (clock.Now(), new BackupContents(), new List<ReadOnlyMemory<byte>>());
-        var pauses = await PausesAsync(cancel);
-        if (pauses.Any(IsOfRestore)) throw new BackupRefusedException("A restore is incomplete, so a backup would be missing jobs. Finish the restore first.");
+        var pauses = await ReadPausesAsync(cancel);
+        if (pauses.Any(IsRestorePause)) throw new BackupRefusedException("A restore is incomplete, so a backup would be missing jobs. Finish the restore first.");
 
-        var calendars = await CalendarsAsync(cancel);
+        var calendars = await ReadCalendarsAsync(cancel);
         foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
-            for (var partition = 0; partition < partitions; partition++) await AddAsync(new ReadBackup(part, partition));
+            for (var partition = 0; partition < partitions; partition++) await AddPagesAsync(new ReadBackup(part, partition));
         // Before the alerts, which are restored only if there is a channel.
-        await AddAsync(new ReadBackup(BackupPart.Channels));
-        await AddAsync(new ReadBackup(BackupPart.Troubles));
+        await AddPagesAsync(new ReadBackup(BackupPart.Channels));
+        await AddPagesAsync(new ReadBackup(BackupPart.Troubles));
 
         var first = await AskAsync<BackupPage>(new ReadBackup(BackupPart.Drains), cancel) with
         {
             Pauses = pauses,
-            Tokens = WithoutSessions(await TokensAsync(cancel)),
+            Tokens = WithoutSessions(await ReadTokensAsync(cancel)),
             // Read twice, because a job may refer to a calendar that was created or deleted meanwhile.
-            Calendars = [.. (await CalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
+            Calendars = [.. (await ReadCalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
         };
-        return BackupFile.Of(at, contents.With(first), [BackupFile.Compress(first), .. pages]);
+        return BackupFile.Create(at, contents.AddPage(first), [BackupFile.Compress(first), .. pages]);
 
-        async Task AddAsync(ReadBackup asked)
+        async Task AddPagesAsync(ReadBackup asked)
         {
             do
             {
                 var page = await AskAsync<BackupPage>(asked, cancel);
                 if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0) pages.Add(BackupFile.Compress(page));
-                (contents, asked) = (contents.With(page), asked with { After = page.Next });
+                (contents, asked) = (contents.AddPage(page), asked with { After = page.Next });
             }
             while (asked.After is not null);
         }
@@ -59,9 +59,9 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
     {
         var sessions = tokens.Where(token => token.Use != TokenUse.Api).ToDictionary(session => session.Id, session => session.Parent);
-        return [.. tokens.Where(token => token.Use == TokenUse.Api).Select(token => token with { Parent = Behind(token.Parent) })];
+        return [.. tokens.Where(token => token.Use == TokenUse.Api).Select(token => token with { Parent = FindNonSessionAncestor(token.Parent) })];
 
-        string? Behind(string? id) => id is not null && sessions.TryGetValue(id, out var parent) ? Behind(parent) : id;
+        string? FindNonSessionAncestor(string? id) => id is not null && sessions.TryGetValue(id, out var parent) ? FindNonSessionAncestor(parent) : id;
     }
 
     // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer one's job fields.
@@ -74,13 +74,13 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     }
 
     // Asks the pause actor, because the scheduler itself knows no pauses just after a failover.
-    private async Task<ImmutableArray<PauseRule>> PausesAsync(CancellationToken cancel) =>
+    private async Task<ImmutableArray<PauseRule>> ReadPausesAsync(CancellationToken cancel) =>
         (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
 
-    private async Task<ImmutableArray<AccessToken>> TokensAsync(CancellationToken cancel) =>
-        (await AskAsync<TokenAnswer>(new TokenCommand.List(Caller.Anybody), cancel)).Tokens;
+    private async Task<ImmutableArray<AccessToken>> ReadTokensAsync(CancellationToken cancel) =>
+        (await AskAsync<TokenAnswer>(new TokenCommand.List(Caller.Anonymous), cancel)).Tokens;
 
-    private async Task<List<CalendarDefinition>> CalendarsAsync(CancellationToken cancel)
+    private async Task<List<CalendarDefinition>> ReadCalendarsAsync(CancellationToken cancel)
     {
         var all = new List<CalendarDefinition>();
         foreach (var listed in (await AskAsync<CalendarsListed>(new ListCalendars(), cancel)).Items)
@@ -90,12 +90,12 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
 
     private async Task<T> AskAsync<T>(object message, CancellationToken cancel)
     {
-        var answer = await PatientlyAsync(() => scheduler.Ask<object>(message, timeout, cancel));
+        var answer = await RetryAsync(() => scheduler.Ask<object>(message, timeout, cancel));
         // A page is refused when one of its jobs is too large for a message.
         return answer is not T && answer is JobReply.Refused refused ? throw new BackupRefusedException(refused.Reason) : (T)answer;
     }
 
-    private async Task<T> PatientlyAsync<T>(Func<Task<T>> ask)
+    private async Task<T> RetryAsync<T>(Func<Task<T>> ask)
     {
         for (var tried = 1; ; tried++)
         {
@@ -105,7 +105,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             }
             catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
             {
-                if (tried == Tries) throw new SchedulerUnavailableException($"No scheduler responded within {Tries * timeout.TotalSeconds:0} s.", e);
+                if (tried == MaxAttempts) throw new SchedulerUnavailableException($"No scheduler responded within {MaxAttempts * timeout.TotalSeconds:0} s.", e);
             }
         }
     }

@@ -15,7 +15,7 @@ namespace Dcron.Actors.Changes;
 /// <param name="subscribe">Sends the actor the cluster's member events, beginning with the present members.</param>
 internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock) : ClusterStateActor("changes", term, clock)
 {
-    private const int EntryWeight = 2048, LeastSnapshotWeight = 1024 * 1024;
+    private const int EntryWeight = 2048, MinSnapshotWeight = 1024 * 1024;
 
     // Members whose API makes changes without recording them.
     private readonly HashSet<UniqueAddress> oldMembers = [];
@@ -40,31 +40,31 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
         return entry is ChangeSnapshot or ChangeEntry;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
         Record(new RecordChanges([], HasGap: history.Term != Term - 1), ActorRefs.Nobody);
         subscribe(Self);
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
             case RecordChanges m: Record(m, Sender); return true;
             case FindChange m: Sender.Tell(history.Find(m, Clock.Now())); return true;
-            case ListChanges m: Sender.Tell(Fit(history.List(m, Clock.Now()))); return true;
-            case ClusterEvent.IMemberEvent m: return Take(new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved));
-            case MemberSeen m: NoteMember(m); return true;
+            case ListChanges m: Sender.Tell(TruncateToMessageSize(history.List(m, Clock.Now()))); return true;
+            case ClusterEvent.IMemberEvent m: return TryHandleMessage(new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved));
+            case MemberSeen m: TrackOldMember(m); return true;
             default: return false;
         }
     }
 
-    private static ChangeAnswer Fit(ChangeAnswer list) =>
+    private static ChangeAnswer TruncateToMessageSize(ChangeAnswer list) =>
         new(MessageBudget.Take(list.Changes, change => MessageSize.OfMessage(new ChangeAnswer([change])), MessageSize.MaxBytes));
 
-    private void NoteMember(MemberSeen member)
+    private void TrackOldMember(MemberSeen member)
     {
-        if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.KnowsChanges(member.Roles)) return;
+        if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.SupportsChangeLog(member.Roles)) return;
         if (member.IsRemoved ? oldMembers.Remove(member.Address) : oldMembers.Add(member.Address))
             Record(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
     }
@@ -75,7 +75,7 @@ internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimePr
             Apply(entry);
             asker.Tell(new ChangeAnswer([]));
             // A snapshot can be megabytes, so wait until the journal that it replaces is at least as large.
-            if (journalWeight < LeastSnapshotWeight || journalWeight < history.Bytes) return;
+            if (journalWeight < MinSnapshotWeight || journalWeight < history.Bytes) return;
             journalWeight = 0;
             SaveState(history.Save());
         });

@@ -24,7 +24,7 @@ public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSp
 
     private readonly Cluster cluster = Cluster.Get(system);
 
-    public bool IsSupported => cluster.State.Members.All(member => !member.HasRole(NodeRoles.Scheduler) || NodeRoles.KnowsChanges(member.Roles));
+    public bool IsSupported => cluster.State.Members.All(member => !member.HasRole(NodeRoles.Scheduler) || NodeRoles.SupportsChangeLog(member.Roles));
 
     public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
     {

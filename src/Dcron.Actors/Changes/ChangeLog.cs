@@ -23,7 +23,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     private readonly Lock gate = new();
     private readonly Queue<(ChangeUpdate Update, int Bytes, TaskCompletionSource Stored)> queue = new();
-    private Task last = Task.CompletedTask;
+    private Task lastWrite = Task.CompletedTask;
     private long queuedBytes;
     private bool hasGap;
     private bool isSending;
@@ -51,7 +51,7 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         try
         {
             Task pending;
-            lock (gate) pending = last;
+            lock (gate) pending = lastWrite;
             await pending.WaitAsync(FlushTimeout, clock, cancel);
         }
         catch (TimeoutException e)
@@ -79,10 +79,10 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
         {
             var isKept = isSupported && queuedBytes + bytes <= MaxQueuedBytes;
             if (isKept) Append(update, bytes);
-            else if (!hasGap) NoteGap(isSupported);
+            else if (!hasGap) MarkGap(isSupported);
             if (!isSending) _ = Task.Run(SendAllAsync);
             isSending = true;
-            return isKept ? last : Task.CompletedTask;
+            return isKept ? lastWrite : Task.CompletedTask;
         }
     }
 
@@ -90,10 +90,10 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     {
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         queue.Enqueue((update, bytes, stored));
-        (queuedBytes, last) = (queuedBytes + bytes, stored.Task);
+        (queuedBytes, lastWrite) = (queuedBytes + bytes, stored.Task);
     }
 
-    private void NoteGap(bool isSupported)
+    private void MarkGap(bool isSupported)
     {
         hasGap = true;
         log.LogWarning(

@@ -17,16 +17,16 @@ namespace Dcron.Actors.Channels;
 internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> nodes, FormatGate? formats, TimeProvider clock)
     : ClusterStateActor("channels", term, clock)
 {
-    public static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(3);
 
     private const int SnapshotEvery = 50;
 
     // Resend even without a change, so that a key file copied to one node reaches the others.
-    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10), CheckEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10), CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly HashSet<ChannelKey> keys = [];
     private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmed = [];
-    private readonly List<(IActorRef Asker, ChannelAnswer Answer, long Since)> waiting = [];
+    private readonly List<(IActorRef Asker, ChannelAnswer Answer, long Since)> pendingReplies = [];
     private ImmutableArray<ManagedChannel> channels = [];
     private bool hasStored;
     private long version;
@@ -35,7 +35,7 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
         "channels",
         term =>
         {
-            Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.AllOf(term.System);
+            Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.ListAll(term.System);
             return Props.Create(() => new ChannelActor(term.Number, nodes, term.Formats, term.Clock)).Supervised();
         },
         message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels });
@@ -50,20 +50,20 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
         return true;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
         version = LastSequenceNr;
         if (hasStored) SaveState(new ChannelEntry(channels, []));
         Distribute();
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
             case ChannelCommand m: CheckFormat(m, Sender); break;
             case FormatChecked { Refusal: { } why } m: m.Asker.Tell(new ChannelAnswer(false, why)); break;
-            case FormatChecked m: Decide(m.Command, m.Asker); break;
+            case FormatChecked m: HandleCommand(m.Command, m.Asker); break;
             case ChannelsConfirmed m: OnConfirmed(m); break;
             case ReadBackup: Sender.Tell(new BackupPage { Channels = channels }); break;
             case Wake: Distribute(); break;
@@ -76,12 +76,12 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
     // An invalid request must not upgrade the store, because that rules out a rollback.
     private void CheckFormat(ChannelCommand command, IActorRef asker)
     {
-        if (formats is null || hasStored || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]) Decide(command, asker);
-        else _ = formats.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
-            new FormatChecked(command, asker, passed ? null : ChannelClient.ExplainFormat(first.Name, formats.HoldersOf(StoreFormat.V3))));
+        if (formats is null || hasStored || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]) HandleCommand(command, asker);
+        else _ = formats.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+            new FormatChecked(command, asker, passed ? null : ChannelClient.ExplainFormat(first.Name, formats.GetBlockingNodes(StoreFormat.V3))));
     }
 
-    private void Decide(ChannelCommand command, IActorRef asker)
+    private void HandleCommand(ChannelCommand command, IActorRef asker)
     {
         var (entry, refusal) = ChannelRules.Decide(channels, command, LastSequenceNr + 1);
         if (refusal.Length > 0) asker.Tell(new ChannelAnswer(false, refusal));
@@ -97,7 +97,7 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
         void Accept()
         {
             if (command is ChannelCommand.Put put) keys.UnionWith(put.Keys);
-            waiting.Add((asker, new ChannelAnswer(!entry.IsEmpty, ""), Clock.GetTimestamp()));
+            pendingReplies.Add((asker, new ChannelAnswer(!entry.IsEmpty, ""), Clock.GetTimestamp()));
             Distribute();
         }
     }
@@ -108,7 +108,7 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
         var known = keys.Count;
         keys.UnionWith(state.Keys);
         if (keys.Count > known) Distribute();
-        else AnswerConfirmed(Recipients);
+        else SendDueReplies(Recipients);
     }
 
     private void Distribute()
@@ -117,19 +117,19 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
         foreach (var gone in confirmed.Keys.Except(recipients.Select(node => node.Id)).ToList()) confirmed.Remove(gone);
         foreach (var node in recipients.Where(node => !IsCurrent(node) || (hasStored && Clock.GetElapsedTime(confirmed[node.Id].At) >= ResendAfter)))
             node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. keys]), Self);
-        AnswerConfirmed(recipients);
-        Timer.At(Clock.Now() + CheckEvery);
+        SendDueReplies(recipients);
+        Timer.WakeAt(Clock.Now() + CheckInterval);
     }
 
     private bool IsCurrent(ChannelNode node) =>
         confirmed.TryGetValue(node.Id, out var last) && last.State.Version == version && keys.IsSubsetOf(last.State.Keys);
 
-    private void AnswerConfirmed(List<ChannelNode> recipients)
+    private void SendDueReplies(List<ChannelNode> recipients)
     {
         ImmutableArray<string> behind = [.. recipients.Where(node => !IsCurrent(node)).Select(node => node.Name).Order(StringComparer.Ordinal)];
-        foreach (var one in waiting.FindAll(one => behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmWithin))
+        foreach (var one in pendingReplies.FindAll(one => behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmationTimeout))
         {
-            waiting.Remove(one);
+            pendingReplies.Remove(one);
             one.Asker.Tell(one.Answer with { Unreached = behind });
         }
     }

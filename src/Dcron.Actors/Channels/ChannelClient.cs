@@ -19,14 +19,14 @@ public interface IChannelClient
 /// <param name="scheduler">The singleton's proxy.</param>
 public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, ChannelCopy copy, TimeSpan timeout, TimeProvider clock) : IChannelClient
 {
-    private IReadOnlyList<string> Holders => FormatGate.HoldersAmong(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
+    private IReadOnlyList<string> UpgradeBlockers => FormatGate.FindBlockingNodes(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
 
     public async Task LoadAsync(CancellationToken cancel)
     {
         try
         {
             // A scheduler of release 0.2.0 sends no updates.
-            if (!copy.Loaded.IsCompleted && Holders.Count == 0) await copy.Loaded.WaitAsync(timeout, clock, cancel);
+            if (!copy.Loaded.IsCompleted && UpgradeBlockers.Count == 0) await copy.Loaded.WaitAsync(timeout, clock, cancel);
         }
         catch (TimeoutException e)
         {
@@ -37,11 +37,11 @@ public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, Chann
     public async Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel)
     {
         // A scheduler of release 0.2.0 cannot deserialize the command.
-        if (command is ChannelCommand.Put put && copy.Current.Value.Channels.IsEmpty && Holders is { Count: > 0 } holders)
+        if (command is ChannelCommand.Put put && copy.Current.Value.Channels.IsEmpty && UpgradeBlockers is { Count: > 0 } holders)
             return new ChannelAnswer(false, ExplainFormat(put.Channel.Name, holders));
         try
         {
-            return await scheduler.Ask<ChannelAnswer>(command, timeout + ChannelActor.ConfirmWithin, cancel);
+            return await scheduler.Ask<ChannelAnswer>(command, timeout + ChannelActor.ConfirmationTimeout, cancel);
         }
         catch (AskTimeoutException e)
         {

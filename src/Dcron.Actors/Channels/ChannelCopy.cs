@@ -11,13 +11,13 @@ public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, Immutab
 public sealed class ChannelCopy
 {
     // The active scheduler repeats its update well within this time. If only older ones arrive for longer, the store was restored.
-    private static readonly TimeSpan NewestWinsFor = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RejectOlderUpdatesFor = TimeSpan.FromSeconds(30);
 
     private readonly Lock gate = new();
     private readonly ChannelFiles files;
     private readonly TimeProvider clock;
-    private readonly TaskCompletionSource first = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private long takenAt;
+    private readonly TaskCompletionSource firstUpdate = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long acceptedAt;
 
     public ChannelCopy(ChannelFiles files, TimeProvider clock)
     {
@@ -28,27 +28,27 @@ public sealed class ChannelCopy
     public Reloadable<ChannelSet> Current { get; }
 
     /// <summary>Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.</summary>
-    public Task Loaded => first.Task;
+    public Task Loaded => firstUpdate.Task;
 
     /// <summary>The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.</summary>
     internal Reloadable<ChannelsUpdate?> Applied { get; } = new(null);
 
-    public ChannelsConfirmed Take(ChannelsUpdate update)
+    public ChannelsConfirmed Apply(ChannelsUpdate update)
     {
         lock (gate)
         {
             var last = Applied.Value;
             var isOutdated = last is not null && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
-                && clock.GetElapsedTime(takenAt) < NewestWinsFor;
+                && clock.GetElapsedTime(acceptedAt) < RejectOlderUpdatesFor;
             var isNew = !isOutdated && (update.Term, update.Version) != (last?.Term, last?.Version);
             var (known, onDisk) = (Current.Value, files.ReadKeys());
             ImmutableArray<ChannelKey> keys = [.. known.Keys.Union(onDisk).Union(update.Keys)];
             files.SaveKeys(keys.Except(onDisk));
             if (isNew) files.SaveChannels(update.Channels);
             if (isNew || keys.Length > known.Keys.Length) Current.Set(new ChannelSet(isNew ? update.Channels : known.Channels, keys));
-            if (!isOutdated) takenAt = clock.GetTimestamp();
+            if (!isOutdated) acceptedAt = clock.GetTimestamp();
             if (isNew) Applied.Set(update);
-            first.TrySetResult();
+            firstUpdate.TrySetResult();
             return new ChannelsConfirmed(update.Recipient, Applied.Value!.Version, keys);
         }
     }
@@ -58,7 +58,7 @@ public sealed class ChannelCopy
 
     /// <summary>The key for new credentials. The first one is created here, and is on disk before it is used.</summary>
     /// <exception cref="IOException">There is no key, and none can be saved.</exception>
-    public ChannelKey KeyForWriting()
+    public ChannelKey GetOrCreateKey()
     {
         lock (gate) return files.ReadKeys().Concat(Current.Value.Keys).FirstOrDefault() ?? files.CreateKey();
     }

@@ -14,17 +14,17 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
 
     private readonly HashSet<string> logged = [];
 
-    private static WireType Format => WireTable.ByType[typeof(ChannelEntry)];
+    private static WireType CacheWireType => WireTable.ByType[typeof(ChannelEntry)];
 
-    private string Cache => Path.Combine(dataDir, "channels.cache");
+    private string CachePath => Path.Combine(dataDir, "channels.cache");
 
     internal ImmutableArray<ManagedChannel> ReadChannels() =>
-        Try(Cache, () => File.Exists(Cache) ? ((ChannelEntry)Format.Read(File.ReadAllBytes(Cache))).Saved : [], []);
+        TryFileOperation(CachePath, () => File.Exists(CachePath) ? ((ChannelEntry)CacheWireType.Read(File.ReadAllBytes(CachePath))).Saved : [], []);
 
-    internal void SaveChannels(ImmutableArray<ManagedChannel> channels) => Try(Cache, () =>
+    internal void SaveChannels(ImmutableArray<ManagedChannel> channels) => TryFileOperation(CachePath, () =>
     {
-        if (!channels.IsEmpty) PrivateFile.Write(Cache, Format.Write(new ChannelEntry(channels, [])));
-        else if (File.Exists(Cache)) File.Delete(Cache);
+        if (!channels.IsEmpty) PrivateFile.Write(CachePath, CacheWireType.Write(new ChannelEntry(channels, [])));
+        else if (File.Exists(CachePath)) File.Delete(CachePath);
         return true;
     }, false);
 
@@ -32,13 +32,13 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
     internal ImmutableArray<ChannelKey> ReadKeys()
     {
         var folder = keyDir();
-        var paths = Try(folder, () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [], []);
-        return [.. paths.Order(StringComparer.Ordinal).Select(path => Try(path, () => ReadKey(path), null)).OfType<ChannelKey>().Distinct()];
+        var paths = TryFileOperation(folder, () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [], []);
+        return [.. paths.Order(StringComparer.Ordinal).Select(path => TryFileOperation(path, () => ReadKey(path), null)).OfType<ChannelKey>().Distinct()];
     }
 
     internal void SaveKeys(IEnumerable<ChannelKey> keys)
     {
-        foreach (var key in keys) Try(keyDir(), () => Save(key), key);
+        foreach (var key in keys) TryFileOperation(keyDir(), () => Save(key), key);
     }
 
     /// <exception cref="IOException">The key cannot be saved.</exception>
@@ -65,7 +65,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         return key;
     }
 
-    private T Try<T>(string path, Func<T> use, T otherwise)
+    private T TryFileOperation<T>(string path, Func<T> use, T otherwise)
     {
         try
         {

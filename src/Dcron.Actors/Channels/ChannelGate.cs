@@ -16,9 +16,9 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
 
     private readonly Queue<(object Message, IActorRef Sender)> held = new();
     private IDisposable? subscription;
-    private IActorRef? started;
+    private IActorRef? alertActor;
 
-    public static SchedulerFeature Around(SchedulerFeature alerts, ChannelCopy copy) => alerts with
+    public static SchedulerFeature Wrap(SchedulerFeature alerts, ChannelCopy copy) => alerts with
     {
         Create = term =>
         {
@@ -42,10 +42,10 @@ internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : U
 
     protected override void OnReceive(object message)
     {
-        if (message is Loaded) started ??= Context.ActorOf(alerts, "loaded");
+        if (message is Loaded) alertActor ??= Context.ActorOf(alerts, "loaded");
         else held.Enqueue((message, Sender));
         if (held.Count > MaxHeld) held.Dequeue();
-        while (started is not null && held.TryDequeue(out var next)) started.Tell(next.Message, next.Sender);
+        while (alertActor is not null && held.TryDequeue(out var next)) alertActor.Tell(next.Message, next.Sender);
     }
 
     private sealed record Loaded : INoSerializationVerificationNeeded, IDeadLetterSuppression;

@@ -17,7 +17,7 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
         switch (message)
         {
             // Run on the thread pool, because applying the update writes files.
-            case ChannelsUpdate m: _ = Task.Run(() => copy.Take(m)).PipeTo(self, scheduler, failure: e => new Failed(e)); break;
+            case ChannelsUpdate m: _ = Task.Run(() => copy.Apply(m)).PipeTo(self, scheduler, failure: e => new Failed(e)); break;
             case ChannelsConfirmed m: scheduler.Tell(m); break;
             case Failed m: Context.GetLogger().Error(m.Cause, "Could not apply the managed notification channels; will retry."); break;
             default: Unhandled(message); break;
@@ -31,7 +31,7 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
 /// <param name="Id">The unique id of the member's process.</param>
 internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool ReadsUpdates, ICanTell Subscriber)
 {
-    public static IReadOnlyList<ChannelNode> AllOf(ActorSystem system)
+    public static IReadOnlyList<ChannelNode> ListAll(ActorSystem system)
     {
         var cluster = Cluster.Get(system);
         return
@@ -42,7 +42,7 @@ internal sealed record ChannelNode(long Id, string Name, bool IsScheduler, bool 
                let root = new RootActorPath(isSelf ? system.DeadLetters.Path.Address : member.Address)
                select new ChannelNode(
                    member.UniqueAddress.Uid, NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), member.HasRole(NodeRoles.Scheduler),
-                   isSelf || NodeRoles.Admits(member.Roles, StoreFormat.V3), system.ActorSelection(root / "user" / ChannelSubscriber.Name)),
+                   isSelf || NodeRoles.AllowsFormat(member.Roles, StoreFormat.V3), system.ActorSelection(root / "user" / ChannelSubscriber.Name)),
         ];
     }
 }

@@ -11,13 +11,13 @@ namespace Dcron.Actors.Client;
 /// <param name="find">Returns the current state of an execution, including its output.</param>
 internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, CancellationToken, Task<ExecutionView?>> find, TimeProvider clock)
 {
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // Must exceed the time for which the node waits for new output.
-    private static readonly TimeSpan AnswerWithin = LiveOutputActor.LongestWait + TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReplyTimeout = LiveOutputActor.LongPollTimeout + TimeSpan.FromSeconds(3);
 
     /// <summary>How long to wait for a finished attempt's history record before assuming that its output was not kept.</summary>
-    private static readonly TimeSpan RecordedWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(30);
 
     /// <param name="follow">True to stream until the attempt ends, or false to read only the existing output.</param>
     public async IAsyncEnumerable<OutputPart> ReadAsync(AttemptId attempt, long offset, bool follow, [EnumeratorCancellation] CancellationToken cancel)
@@ -41,17 +41,17 @@ internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, Cancellation
             if (known?.Output is { } recorded)
                 foreach (var kept in RecordedOutput.Read(recorded, known.OutputCut, offset)) yield return kept;
             if (known?.Result is not null) endedSince ??= clock.GetUtcNow();
-            if (!follow || known is null or { Output: not null } || clock.GetUtcNow() - endedSince >= RecordedWithin) yield break;
-            await Task.Delay(LookAgainAfter, clock, cancel);
+            if (!follow || known is null or { Output: not null } || clock.GetUtcNow() - endedSince >= RecordTimeout) yield break;
+            await Task.Delay(PollInterval, clock, cancel);
         }
     }
 
     private async Task<OutputRead> AskNodeAsync(AskOutput asked, CancellationToken cancel)
     {
-        if (peers.OutputDesk(asked.Attempt.Node) is not { } service) return OutputRead.Nothing;
+        if (peers.OutputReader(asked.Attempt.Node) is not { } service) return OutputRead.Nothing;
         try
         {
-            return await service.Ask<OutputRead>(asked, AnswerWithin, cancel);
+            return await service.Ask<OutputRead>(asked, ReplyTimeout, cancel);
         }
         catch (AskTimeoutException)
         {

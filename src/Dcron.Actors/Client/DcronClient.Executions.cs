@@ -11,11 +11,11 @@ namespace Dcron.Actors.Client;
 // Execution queries. They read the history first, then the scheduler, and merge the two with ExecutionFacts.
 public sealed partial class DcronClient
 {
-    private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan RecordLook = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RecordTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RecordPollInterval = TimeSpan.FromMilliseconds(50);
 
     // Short, so that lists stay available during a failover.
-    private static readonly TimeSpan SchedulerPatience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SchedulerLookupTimeout = TimeSpan.FromSeconds(1);
 
     public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
     {
@@ -23,11 +23,11 @@ public sealed partial class DcronClient
         {
             var recorded = (await AskHistoryAsync<ExecutionFound>(new FindExecution(id), cancel)).Execution;
             var known = await AskSchedulerAsync<OpenFound>(new AskOpen(id), cancel);
-            if (known.Execution is { } open) return ExecutionFacts.Of(recorded, (await WithQueuesAsync([open], cancel))[0], closed: null);
+            if (known.Execution is { } open) return ExecutionFacts.Merge(recorded, (await AddWaitReasonsAsync([open], cancel))[0], closed: null);
             // A client that follows an execution asks for its output as soon as it ends, so wait for the record.
-            if (known.Closed is not { } closed || ExecutionFacts.IsRecorded(recorded, closed) || !IsUnderWay(closed) || clock.GetElapsedTime(since) >= RecordWithin)
-                return ExecutionFacts.Of(recorded, open: null, known.Closed);
-            await Task.Delay(RecordLook, clock, cancel);
+            if (known.Closed is not { } closed || ExecutionFacts.IsRecorded(recorded, closed) || !IsRecordPending(closed) || clock.GetElapsedTime(since) >= RecordTimeout)
+                return ExecutionFacts.Merge(recorded, open: null, known.Closed);
+            await Task.Delay(RecordPollInterval, clock, cancel);
         }
     }
 
@@ -36,7 +36,7 @@ public sealed partial class DcronClient
         var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
         var recorded = (await AskHistoryAsync<ExecutionsListed>(new ListExecutions(job, cursor, limit), cancel)).Page;
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRuns = true }, cancel);
-        return ExecutionFacts.PageOf(recorded, found.Job?.Open ?? found.Left, found.Closed, behind, limit);
+        return ExecutionFacts.BuildPage(recorded, found.Job?.Open ?? found.Left, found.Closed, behind, limit);
     }
 
     public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
@@ -58,7 +58,7 @@ public sealed partial class DcronClient
         while (step.Next is not null);
 
         // Delete from the history first, or a new alert would copy the output again. An alert can outlive its job and execution.
-        await ChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
+        await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, execution?.ToString() ?? ""), cancel);
         isKnown = isKnown || count > 0 || !running.IsEmpty || (execution is null && await FindDeletedAsync(job, cancel) is not null);
         return isKnown ? new DeletedOutput(count, running) : null;
     }
@@ -66,9 +66,9 @@ public sealed partial class DcronClient
     public async Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
     {
         var page = (await AskHistoryAsync<ExecutionsListed>(new SearchExecutions(query, cursor, limit), cancel)).Page;
-        var shown = await Task.WhenAll(page.Items.Select(recorded => IsDoubtful(recorded)
-            ? JudgeAsync(recorded, cancel)
-            : Task.FromResult(ExecutionFacts.Of(recorded, open: null, closed: null, withOutput: false)!)));
+        var shown = await Task.WhenAll(page.Items.Select(recorded => MayBeIncomplete(recorded)
+            ? ConfirmWithSchedulerAsync(recorded, cancel)
+            : Task.FromResult(ExecutionFacts.Merge(recorded, open: null, closed: null, withOutput: false)!)));
         // The search matched recorded attempts, but the execution may be unfinished or have another outcome. Drop those and refill the page.
         var fit = shown.Where(e => query.Outcomes.IsEmpty || (e.Outcome is { } outcome && query.Outcomes.Contains(outcome))).ToImmutableArray();
         if (fit.Length == shown.Length || page.Next is null) return new Page<ExecutionView>(fit, page.Next);
@@ -80,7 +80,7 @@ public sealed partial class DcronClient
     {
         var end = new ChartBuilder(from, to, step).End; // Validates the range locally, before a remote store would reject it.
         var ask = new ReadChart(from, to, step, job);
-        if (projection is not null) ask = ask with { Except = (await projection.LatestAsync(cancel)).Unsettled(job, from, end, ReadChart.MaxExcept) };
+        if (projection is not null) ask = ask with { Except = (await projection.LatestAsync(cancel)).FindUnsettled(job, from, end, ReadChart.MaxExcept) };
         return (await AskHistoryAsync<ChartRead>(ask, cancel)).Chart;
     }
 
@@ -111,27 +111,27 @@ public sealed partial class DcronClient
     }
 
     /// <summary>Whether the execution may have attempts that are not recorded yet.</summary>
-    private bool IsDoubtful(RecordedExecution recorded) =>
-        projection?.Current.IsUnsettled(recorded.Id) == true || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordUnderWay);
+    private bool MayBeIncomplete(RecordedExecution recorded) =>
+        projection?.Current.IsUnsettled(recorded.Id) == true || recorded.Attempts.Any(a => clock.Now() - a.Result.FinishedAt <= ExecutionFacts.RecordingGrace);
 
-    private async Task<ExecutionView> JudgeAsync(RecordedExecution recorded, CancellationToken cancel)
+    private async Task<ExecutionView> ConfirmWithSchedulerAsync(RecordedExecution recorded, CancellationToken cancel)
     {
         try
         {
-            var known = await AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel).WaitAsync(SchedulerPatience, clock, cancel);
-            return ExecutionFacts.Of(recorded, known.Execution, known.Closed, withOutput: false)!;
+            var known = await AskSchedulerAsync<OpenFound>(new AskOpen(recorded.Id), cancel).WaitAsync(SchedulerLookupTimeout, clock, cancel);
+            return ExecutionFacts.Merge(recorded, known.Execution, known.Closed, withOutput: false)!;
         }
         catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
         {
-            return ExecutionViews.Of(recorded, withOutput: false)
+            return ExecutionViews.FromRecord(recorded, withOutput: false)
                 with { Outcome = null, Reason = "no scheduler is available to confirm whether it has finished" };
         }
     }
 
-    private bool IsUnderWay(ExecutionView closed) => closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordWithin);
+    private bool IsRecordPending(ExecutionView closed) => closed.Attempts.Any(a => clock.Now() - a.Result!.FinishedAt < 2 * RecordTimeout);
 
     /// <summary>Adds to a job's open executions the reasons, from their nodes, why late attempts have not started.</summary>
-    private async Task<ImmutableArray<ExecutionView>> WithQueuesAsync(ImmutableArray<ExecutionView> open, CancellationToken cancel)
+    private async Task<ImmutableArray<ExecutionView>> AddWaitReasonsAsync(ImmutableArray<ExecutionView> open, CancellationToken cancel)
     {
         var now = clock.Now();
         var late = open.SelectMany(o => o.Attempts).Where(a => ExecutionViews.IsLate(a, now)).Select(a => a.Id.Node).ToHashSet(StringComparer.Ordinal);
@@ -141,6 +141,6 @@ public sealed partial class DcronClient
         var answers = await Task.WhenAll(nodes.Where(n => n.Status == "up" && late.Contains(n.Name)).Select(async n =>
             (n.Name, Reason: peers.Executor(n.Name) is { } executor ? (await TryAskAsync<NodeAttempts>(executor, ask, cancel))?.WaitReason : null)));
         var reasons = answers.Where(a => a.Reason is not null).ToDictionary(a => a.Name, a => a.Reason!, StringComparer.Ordinal);
-        return [.. open.Select(o => ExecutionViews.WithQueues(o, nodes, now, reasons))];
+        return [.. open.Select(o => ExecutionViews.WithWaitReasons(o, nodes, now, reasons))];
     }
 }

@@ -10,10 +10,10 @@ namespace Dcron.Actors.Client;
 public sealed partial class DcronClient
 {
     /// <summary>A node's attempts beyond this limit are counted but not listed.</summary>
-    private const int MaxAttempts = 1000;
+    private const int MaxListedAttempts = 1000;
 
     public async Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) =>
-        peers.Executor(node) is { } executor ? await TryAskAsync<NodeAttempts>(executor, new AskAttempts(MaxAttempts), cancel) : null;
+        peers.Executor(node) is { } executor ? await TryAskAsync<NodeAttempts>(executor, new AskAttempts(MaxListedAttempts), cancel) : null;
 
     public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) => AskSchedulerAsync<DrainAnswer>(drain, cancel);
 

@@ -47,9 +47,9 @@ public sealed partial class DcronClient : IDcronClient
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
-        if (WhyHeldBack(command) is { } reason) return Task.FromResult<JobReply>(new JobReply.Refused(reason));
+        if (WhyCommandNeedsUpgrade(command) is { } reason) return Task.FromResult<JobReply>(new JobReply.Refused(reason));
         if (command is JobCommand.Resume { SkipsMissed: true } resume && HasOlderScheduler) return ResumeInStepsAsync(resume, cancel);
-        return ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+        return SendChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
     }
 
     // Before 0.4.0, a scheduler skips the missed due times only if the job's policy says so. This is needed only during a rolling upgrade.
@@ -58,7 +58,7 @@ public sealed partial class DcronClient : IDcronClient
         var plain = resume with { SkipsMissed = false };
         if (await FindJobAsync(resume.Job, cancel) is not { Definition: { Crontab: null, Misfire.Policy: not CatchUp.Skip } job } view)
             return await SendAsync(plain, cancel);
-        var skipping = new JobCommand.Put(job with { Misfire = job.Misfire with { Policy = CatchUp.Skip } }) { Expected = JobVersion.Of(view) };
+        var skipping = new JobCommand.Put(job with { Misfire = job.Misfire with { Policy = CatchUp.Skip } }) { Expected = JobVersion.FromView(view) };
         try
         {
             await SendAsync(skipping, cancel);
@@ -67,36 +67,36 @@ public sealed partial class DcronClient : IDcronClient
         finally
         {
             if (await FindJobAsync(resume.Job, CancellationToken.None) is { } now && now.Definition.Equals(skipping.Definition))
-                await SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Of(now) }, CancellationToken.None);
+                await SendAsync(new JobCommand.Put(job) { Expected = JobVersion.FromView(now) }, CancellationToken.None);
         }
     }
 
-    private string? WhyHeldBack(JobCommand command) => command switch
+    private string? WhyCommandNeedsUpgrade(JobCommand command) => command switch
     {
-        JobCommand.Put put => WhyHeldBack("job", put.Job.Value, JobFormats.Format3Feature(put.Definition)),
-        JobCommand.MarkSucceeded when FormatGate.HoldersAmong(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders =>
+        JobCommand.Put put => WhyFeatureNeedsUpgrade("job", put.Job.Value, JobFormats.FindFormat3Feature(put.Definition)),
+        JobCommand.MarkSucceeded when FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders =>
             FormatGate.ExplainMarkRefusal(holders),
         _ => null,
     };
 
     // The scheduler checks this too, except in release 0.2.0, which would drop unknown fields and accept the rest.
-    private string? WhyHeldBack(string kind, string name, string? feature) =>
-        feature is not null && FormatGate.HoldersAmong(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders
+    private string? WhyFeatureNeedsUpgrade(string kind, string name, string? feature) =>
+        feature is not null && FormatGate.FindBlockingNodes(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders
             ? FormatGate.ExplainRefusal(kind, name, feature, holders)
             : null;
 
-    public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) => ChangeAsync<PauseAnswer>(pause, cancel);
+    public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) => SendChangeAsync<PauseAnswer>(pause, cancel);
 
-    public Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel) => ChangeAsync<PauseAnswer>(new LiftPause(id), cancel);
+    public Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel) => SendChangeAsync<PauseAnswer>(new LiftPause(id), cancel);
 
     public async Task<ImmutableArray<PauseRule>> ListPausesAsync(CancellationToken cancel) => (await AskSchedulerAsync<SchedulerShown>(new ShowScheduler(), cancel)).Pauses;
 
     public Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel) => AskSchedulerAsync<QueueShown>(new AskQueue(limit), cancel);
 
-    public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => Bound(await AskSchedulerAsync<JobFound>(new FindJob(job), cancel));
+    public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => BindCalendars(await AskSchedulerAsync<JobFound>(new FindJob(job), cancel));
 
-    private static JobView? Bound(JobFound found) =>
-        found.Job is { } view ? view with { Definition = view.Definition.Bind(CalendarCatalogue.Of(0, found.Calendars)) } : null;
+    private static JobView? BindCalendars(JobFound found) =>
+        found.Job is { } view ? view with { Definition = view.Definition.BindCalendars(CalendarCatalogue.Create(0, found.Calendars)) } : null;
 
     public async Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
         await AskSchedulerAsync<EarlierFound>(new AskEarlier(job), cancel) is { Found: true, Earlier: var earlier } ? earlier : null;
@@ -118,9 +118,9 @@ public sealed partial class DcronClient : IDcronClient
 
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
     {
-        var reply = await SendAsync(new JobCommand.RestartTally(job), cancel);
+        var reply = await SendAsync(new JobCommand.ResetCounters(job), cancel);
         await AskHistoryAsync<HistoryDeleted>(new DeleteHistory(job), cancel);
-        if (!HasOlderScheduler) await ChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, ""), cancel);
+        if (!HasOlderScheduler) await SendChangeAsync<AlertsShown>(new DeleteAlertOutput(job.Value, ""), cancel);
         return reply is not JobReply.NotFound;
     }
 
@@ -128,63 +128,63 @@ public sealed partial class DcronClient : IDcronClient
 
     public IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) => output.ReadAsync(attempt, offset, follow: false, cancel);
 
-    public async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
+    public async Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
     {
         if (await FindCandidatesAsync(job, cancel) is not var (view, candidates)) return null;
-        return await AccountAsync(view, candidates, from, to, cancel);
+        return await BuildAccountingAsync(view, candidates, from, to, cancel);
     }
 
-    public async Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel)
+    public async Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel)
     {
         if (await FindCandidatesAsync(job, cancel) is not var (view, candidates)) return null;
         var now = clock.Now();
-        view = view with { Open = await WithQueuesAsync(view.Open, cancel) };
-        var (after, through) = Why.RangeOf(view, question, now);
-        var entries = await AccountAsync(view, candidates, after, through, cancel);
+        view = view with { Open = await AddWaitReasonsAsync(view.Open, cancel) };
+        var (after, through) = WhyExplainer.GetQueryRange(view, question, now);
+        var entries = await BuildAccountingAsync(view, candidates, after, through, cancel);
         var waits = view.Open.SelectMany(o => o.Attempts).Any(a => a.State == AttemptState.Unplaced);
         var queue = waits ? (await ShowQueueAsync(MaxQueued, cancel)).Waiting : [];
-        var notNow = Why.NotNow(view, candidates, id => queue.FirstOrDefault(q => q.Execution == id)?.Position, now, await FindLostParentsAsync(view.Definition, cancel));
+        var notNow = WhyExplainer.ExplainBlockers(view, candidates, id => queue.FirstOrDefault(q => q.Execution == id)?.Position, now, await FindMissingUpstreamJobsAsync(view.Definition, cancel));
         var shown = entries;
-        if (question.At is { } at) shown = Why.Nearest(entries, at);
-        else if (entries.Length > Why.Latest && question.From is null) shown = entries[^Why.Latest..];
+        if (question.At is { } at) shown = WhyExplainer.FindNearestEntries(entries, at);
+        else if (entries.Length > WhyExplainer.DefaultDueTimeCount && question.From is null) shown = entries[^WhyExplainer.DefaultDueTimeCount..];
         return new WhyAnswer(view, view.Next.IsEmpty ? null : view.Next[0], notNow, entries)
         {
             At = question.At,
             Entries = shown,
-            NothingDue = question.At is { } asked ? Why.NothingDue(view, entries, asked) : [],
+            NothingDue = question.At is { } asked ? WhyExplainer.ExplainNothingDue(view, entries, asked) : [],
         };
     }
 
-    private async Task<ImmutableArray<JobId>> FindLostParentsAsync(JobDefinition job, CancellationToken cancel)
+    private async Task<ImmutableArray<JobId>> FindMissingUpstreamJobsAsync(JobDefinition job, CancellationToken cancel)
     {
         if (job.Schedule is not AfterSchedule after) return [];
         var found = await Task.WhenAll(after.Jobs.Select(parent => FindJobAsync(parent, cancel)));
-        return LostParents.Of(job, parent => found.Any(view => view?.Definition.Name == parent));
+        return MissingParentRules.Find(job, parent => found.Any(view => view?.Definition.Name == parent));
     }
 
-    private async Task<ImmutableArray<AccountingEntry>> AccountAsync(JobView job, CandidateHistory candidates, DateTimeOffset from, DateTimeOffset to,
+    private async Task<ImmutableArray<AccountingEntry>> BuildAccountingAsync(JobView job, CandidateHistory candidates, DateTimeOffset from, DateTimeOffset to,
         CancellationToken cancel)
     {
         var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)).Range;
         // Read the job again, or executions that started or ended since the first read would be missing from both sources.
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job.Definition.Name) { WithRuns = true }, cancel);
-        if (Bound(found) is { } current) job = current with { Open = await WithQueuesAsync(current.Open, cancel) };
-        return Accounting.Of(job, ExecutionFacts.Whole(range, found.Closed, from, to), from, to, clock.Now(), candidates);
+        if (BindCalendars(found) is { } current) job = current with { Open = await AddWaitReasonsAsync(current.Open, cancel) };
+        return Accounting.BuildEntries(job, ExecutionFacts.MergeClosedExecutions(range, found.Closed, from, to), from, to, clock.Now(), candidates);
     }
 
     private async Task<(JobView Job, CandidateHistory Candidates)?> FindCandidatesAsync(JobId job, CancellationToken cancel)
     {
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
-        if (Bound(found) is not { } view) return null;
+        if (BindCalendars(found) is not { } view) return null;
         var nodes = await ListNodesAsync(cancel);
         return (view, new CandidateHistory(view, found.Roster, [.. nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name)]));
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
         command is CalendarCommand.Put { Definition: var calendar }
-        && WhyHeldBack("calendar", calendar.Name.Value, JobFormats.Format3Feature(calendar)) is { } reason
+        && WhyFeatureNeedsUpgrade("calendar", calendar.Name.Value, JobFormats.FindFormat3Feature(calendar)) is { } reason
             ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
-            : ChangeAsync<CalendarReply>(command, cancel);
+            : SendChangeAsync<CalendarReply>(command, cancel);
 
     public async Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
         (await AskSchedulerAsync<CalendarFound>(new FindCalendar(calendar), cancel)).Calendar;
@@ -196,7 +196,7 @@ public sealed partial class DcronClient : IDcronClient
     {
         if (await FindJobAsync(job, cancel) is not { } view) return null;
         var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job, from.AddTicks(-1), to), cancel)).Range;
-        return BackfillPlan.Of(view, range, from, to, clock.Now());
+        return BackfillPlan.Create(view, range, from, to, clock.Now());
     }
 
     public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
@@ -231,7 +231,7 @@ public sealed partial class DcronClient : IDcronClient
         throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
     }
 
-    private async Task<T> ChangeAsync<T>(object command, CancellationToken cancel)
+    private async Task<T> SendChangeAsync<T>(object command, CancellationToken cancel)
     {
         try
         {
@@ -239,7 +239,7 @@ public sealed partial class DcronClient : IDcronClient
         }
         finally
         {
-            projection?.NoteChange();
+            projection?.RecordChange();
         }
     }
 

@@ -71,14 +71,14 @@ public interface IDcronClient
 
     /// <summary>Lists the outcome of each due time after <paramref name="from"/> and through <paramref name="to"/>, oldest first. Null if the job does not exist.</summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times or records.</exception>
-    Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
+    Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel);
 
     /// <summary>Summarizes the recorded executions of all jobs in a time range, in no particular order and without open executions. Null if no history node can answer, in which case jobs must be read one by one.</summary>
     Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
 
     /// <summary>Explains why a job did or did not run at its due times, and what would stop it now. Null if the job does not exist.</summary>
     /// <exception cref="TooManyDueTimesException">The range has too many due times.</exception>
-    Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel);
+    Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel);
 
     Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel);
 

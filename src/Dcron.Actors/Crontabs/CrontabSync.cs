@@ -12,16 +12,16 @@ namespace Dcron.Actors.Crontabs;
 /// <param name="firstNumber">Higher than any report of an earlier planner in this process.</param>
 internal sealed class CrontabSync(string host, long firstNumber)
 {
-    private static readonly TimeSpan RepeatAfter = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ResendTimeout = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
 
     private long number = firstNumber;
     private SchedulerSession? session;
-    private Flight? inFlight;
+    private PendingReport? inFlight;
     private DateTimeOffset sentAt;
     private TimeSpan wait;
-    private bool hasNews;
+    private bool hasChanges;
     private bool mustDeclare;
 
     /// <summary>The scheduler has everything in the outbox up to this entry.</summary>
@@ -35,28 +35,28 @@ internal sealed class CrontabSync(string host, long firstNumber)
     /// <summary>The time since which no report has been recorded, or null if the last one was.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
 
-    public void NoteNews(bool ofLines = false) => (hasNews, mustDeclare) = (true, mustDeclare || ofLines);
+    public void MarkChanged(bool linesChanged = false) => (hasChanges, mustDeclare) = (true, mustDeclare || linesChanged);
 
     public bool IsDue(SchedulerSession? current, DateTimeOffset now)
     {
         if (current is null) return false;
         if (!ReferenceEquals(current, session)) return true;
-        var delay = hasNews || inFlight is not null ? wait : Heartbeat;
-        return now.Reaches(sentAt + delay, Heartbeat);
+        var delay = hasChanges || inFlight is not null ? wait : Heartbeat;
+        return now.HasReached(sentAt + delay, Heartbeat);
     }
 
     /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
     /// <param name="isSaved">The planner's state is on disk.</param>
-    public CrontabReport Report(SchedulerSession current, LocalPlanner planner, OutboxHead head, bool isSaved, DateTimeOffset now)
+    public CrontabReport CreateReport(SchedulerSession current, LocalPlanner planner, OutboxHead head, bool isSaved, DateTimeOffset now)
     {
         var declares = mustDeclare || inFlight is { Declares: true } || !ReferenceEquals(current, session);
         var declaration = declares
-            ? new CrontabDeclaration(host, planner.Declare(Oldest(head.Results, planner))) { Inactive = planner.Inactive }
+            ? new CrontabDeclaration(host, planner.Declare(GetOldestUnreportedTime(head.Results, planner))) { Inactive = planner.Inactive }
             : null;
         // The declaration and the results together might not fit in a message.
         if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
-        (session, inFlight, sentAt, wait) = (current, new Flight(++number, head.Through, declares), now, RepeatAfter);
-        (hasNews, mustDeclare) = (!head.IsAll, false);
+        (session, inFlight, sentAt, wait) = (current, new PendingReport(++number, head.Through, declares), now, ResendTimeout);
+        (hasChanges, mustDeclare) = (!head.IsAll, false);
         FailingSince ??= now;
         var results = head.IsAll ? head.Results with { Runs = head.Results.Runs.AddRange(planner.Unfinished) } : head.Results;
         return new CrontabReport(current.Term, current.Process, current.Number, number, planner.Now, results)
@@ -69,27 +69,27 @@ internal sealed class CrontabSync(string host, long firstNumber)
     }
 
     /// <summary>Inspects each message before the planner's round. Returns false if the planner must ignore it.</summary>
-    public bool Take(object message)
+    public bool FilterMessage(object message)
     {
-        if (message is CrontabOrders orders) return Accept(orders);
-        NoteNews(ofLines: message is WatchedCrontabs);
+        if (message is CrontabOrders orders) return AcceptOrders(orders);
+        MarkChanged(linesChanged: message is WatchedCrontabs);
         return message is not Order.SyncCrontabs;
     }
 
-    private bool Accept(CrontabOrders orders)
+    private bool AcceptOrders(CrontabOrders orders)
     {
         if (inFlight is not { } flight || flight.Number != orders.Number) return false;
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
         (inFlight, Problems, wait) = (null, orders.Problems, mustRetry ? RetryAfter : TimeSpan.Zero);
-        if (mustRetry) NoteNews(ofLines: orders.IsRejected);
+        if (mustRetry) MarkChanged(linesChanged: orders.IsRejected);
         if (orders.IsRecorded) (RecordedThrough, FailingSince) = (Math.Max(RecordedThrough, flight.Through), null);
         HasSynced |= orders is { IsRejected: false, IsProvisional: false };
         return !orders.IsRejected;
     }
 
-    private static DateTimeOffset Oldest(LocalResults results, LocalPlanner planner) =>
+    private static DateTimeOffset GetOldestUnreportedTime(LocalResults results, LocalPlanner planner) =>
         results.Runs.Concat(planner.Unfinished).Select(run => run.Execution.Id).Concat(results.Records.Select(record => record.Id.Execution))
             .Select(id => id.Due.AddSeconds(-1)).Concat(results.Skips.Select(skip => skip.After)).Append(planner.Now).Min();
 
-    private sealed record Flight(long Number, long Through, bool Declares);
+    private sealed record PendingReport(long Number, long Through, bool Declares);
 }

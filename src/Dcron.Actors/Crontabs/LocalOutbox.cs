@@ -8,7 +8,7 @@ namespace Dcron.Actors.Crontabs;
 /// <summary>Results that the scheduler has not recorded yet, in numbered files. Entries that cannot be written stay in memory. Over the size limit, the oldest output is dropped first, then the oldest results. Not thread-safe.</summary>
 internal sealed class LocalOutbox
 {
-    public const long DefaultBound = 256L * 1024 * 1024;
+    public const long DefaultMaxBytes = 256L * 1024 * 1024;
 
     private const int BlockBytes = 4096;
     private const int MaxEntryBytes = MessageSize.MaxBytes - (2 * MessageSize.BatchBytes);
@@ -18,17 +18,17 @@ internal sealed class LocalOutbox
     private readonly Action<string> warn;
     private readonly Queue<Entry> entries = new();
     private readonly Queue<Entry> mayHaveOutput = new();
-    private long last;
-    private long used;
+    private long lastNumber;
+    private long usedBytes;
     private bool isOverflowing;
 
-    public LocalOutbox(string folder, Action<string> warn, long bound = DefaultBound)
+    public LocalOutbox(string folder, Action<string> warn, long bound = DefaultMaxBytes)
     {
         (this.folder, this.warn, this.bound) = (folder, warn, bound);
         if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null) return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
             if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
-                Enqueue(new Entry(last = number) { Bytes = (int)file.Length });
+                Enqueue(new Entry(lastNumber = number) { Bytes = (int)file.Length });
     }
 
     public bool HasUnwritten => entries.Any(entry => entry.Unwritten is not null);
@@ -36,24 +36,24 @@ internal sealed class LocalOutbox
     public void MoveTo(LocalOutbox other, bool onlyUnwritten = false)
     {
         foreach (var entry in entries.Where(entry => !onlyUnwritten || entry.Unwritten is not null)) other.Add(Read(entry));
-        if (!onlyUnwritten) RemoveThrough(last);
+        if (!onlyUnwritten) RemoveThrough(lastNumber);
     }
 
     public void Add(LocalResults results)
     {
-        var entry = new Entry(++last);
+        var entry = new Entry(++lastNumber);
         Write(entry, LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results);
         Enqueue(entry);
-        while (used > bound && mayHaveOutput.TryDequeue(out var oldest))
+        while (usedBytes > bound && mayHaveOutput.TryDequeue(out var oldest))
         {
-            used -= oldest.Used;
+            usedBytes -= oldest.DiskBytes;
             Write(oldest, WithoutOutput(Read(oldest), "the history was away"));
-            used += oldest.Used;
+            usedBytes += oldest.DiskBytes;
         }
 
-        if (used <= bound) return;
+        if (usedBytes <= bound) return;
         if (!isOverflowing) warn($"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one.");
-        while (used > bound) RemoveThrough(entries.Peek().Number);
+        while (usedBytes > bound) RemoveThrough(entries.Peek().Number);
         isOverflowing = true;
     }
 
@@ -62,7 +62,7 @@ internal sealed class LocalOutbox
         while (mayHaveOutput.TryPeek(out var entry) && entry.Number <= number) mayHaveOutput.Dequeue();
         while (entries.TryPeek(out var entry) && entry.Number <= number)
         {
-            used -= entries.Dequeue().Used;
+            usedBytes -= entries.Dequeue().DiskBytes;
             LocalStore.Try(() => File.Delete(PathOf(entry)));
         }
 
@@ -83,7 +83,7 @@ internal sealed class LocalOutbox
     {
         entries.Enqueue(entry);
         if (entry.Bytes > BlockBytes) mayHaveOutput.Enqueue(entry);
-        used += entry.Used;
+        usedBytes += entry.DiskBytes;
     }
 
     private void Write(Entry entry, LocalResults results)
@@ -108,7 +108,7 @@ internal sealed class LocalOutbox
 
         public int Bytes { get; set; }
 
-        public int Used => Math.Max(Bytes, BlockBytes);
+        public int DiskBytes => Math.Max(Bytes, BlockBytes);
 
         public byte[]? Unwritten { get; set; }
     }

@@ -8,7 +8,7 @@ internal sealed class LocalPeers(IActorRef planner) : IPeers
 {
     public bool AreLocal => true;
 
-    public IReadOnlyList<ICanTell> Confirmers() => [planner];
+    public IReadOnlyList<ICanTell> LeaseConfirmers() => [planner];
 
     public IReadOnlyList<ICanTell> Histories() => [planner];
 
@@ -18,5 +18,5 @@ internal sealed class LocalPeers(IActorRef planner) : IPeers
 
     public ICanTell? Executor(string node) => null;
 
-    public ICanTell? OutputDesk(string node) => null;
+    public ICanTell? OutputReader(string node) => null;
 }

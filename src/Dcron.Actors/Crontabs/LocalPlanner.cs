@@ -28,7 +28,7 @@ internal sealed class LocalPlanner
     private ImmutableArray<DeclaredLine> onceLines;
 
     // The open attempts of an outdated state. The start ledger may be outdated too, so it cannot prove that they never started.
-    private List<AttemptId> inDoubt = [];
+    private List<AttemptId> inDoubtAttempts = [];
     private bool hasLines;
     private bool isStopping;
 
@@ -43,14 +43,14 @@ internal sealed class LocalPlanner
             DoubtGrace = TimeSpan.Zero,
             Limits = SlotLimits.None,
             Runaway = RunawayLimits.Off,
-            TakesLinks = false,
+            AcceptsLinks = false,
         };
         (this.boot, savedBoot, Duplicates, onceLines) = (boot, saved?.Boot ?? boot, saved?.Duplicates ?? [], saved?.OnceLines ?? []);
         Now = Instants.Later(clock, saved?.Cursor ?? clock);
         partition = new Partition(own, log);
         partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { Deleted = saved?.Removed ?? [] });
-        partition.TakeOver(Now);
-        if (savedBoot == LocalState.Outdated) inDoubt = [.. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id)];
+        partition.BeginTerm(Now);
+        if (savedBoot == LocalState.Outdated) inDoubtAttempts = [.. saved!.Jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Select(one => one.Id)];
     }
 
     /// <summary>The time of the last round. It never moves backwards with the clock, except on a clock reset.</summary>
@@ -65,19 +65,19 @@ internal sealed class LocalPlanner
     public ImmutableArray<DuplicateLine> Duplicates { get; private set; }
 
     public LocalState State => new(
-        Now, inDoubt.Count > 0 ? LocalState.Outdated : boot, partition.Jobs.Snapshot(), Duplicates,
+        Now, inDoubtAttempts.Count > 0 ? LocalState.Outdated : boot, partition.Jobs.Snapshot(), Duplicates,
         partition.Deleted.Snapshot(Now).RemoveAll(job => job.Pause is null))
     {
         OnceLines = onceLines,
     };
 
-    public ImmutableArray<JobId> Paused => [.. partition.Jobs.All.Where(job => job is { Pause: not null, Revoking: false }).Select(job => job.Name)];
+    public ImmutableArray<JobId> Paused => [.. partition.Jobs.All.Where(job => job is { Pause: not null, IsRevoking: false }).Select(job => job.Name)];
 
     public IEnumerable<LocalRun> Unfinished => partition.Jobs.All.SelectMany(job => job.Open).Select(open =>
         new LocalRun(open, partition.Started.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null, End: null));
 
     public ImmutableArray<AttemptView> Attempts =>
-        [.. partition.Jobs.All.SelectMany(job => JobViews.OpenOf(job, partition, Now)).SelectMany(open => open.Attempts).Where(one => one.Result is null)];
+        [.. partition.Jobs.All.SelectMany(job => JobViews.ForOpenExecutions(job, partition, Now)).SelectMany(open => open.Attempts).Where(one => one.Result is null)];
 
     public IEnumerable<string> Faults =>
         partition.Quarantine.Jobs.Select(id => $"The job {id} cannot be planned because of an internal error. See the node's log");
@@ -89,14 +89,14 @@ internal sealed class LocalPlanner
         return
         [
             .. partition.Jobs.All.Where(job => !job.Deleted).Select(job =>
-                new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)), job.Pause)),
+                new DeclaredLine(WithIsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)), job.Pause)),
             .. onceLines.ExceptBy(Inactive.Select(line => line.Job), line => line.Job.Name),
         ];
     }
 
     /// <summary>Call it about once a second. The first call must have the lines, which may have changed while the node was down.</summary>
     /// <param name="messages">Scans, the scheduler's orders, and the local executor link's messages to the partition.</param>
-    public LocalRound Decide(IReadOnlyList<object> messages, DateTimeOffset clock)
+    public LocalRound RunRound(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
         var (jump, duplicates, once, isFirst) = (clock - Now, Duplicates, onceLines, !hasLines);
         var resets = ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
@@ -110,23 +110,23 @@ internal sealed class LocalPlanner
         {
             switch (message)
             {
-                case WatchedCrontabs scan: Take(round, scan); break;
-                case CrontabOrders orders: Take(round, orders); break;
-                case NodeReady ready: Take(round, ready); break;
-                default: round.Take(message); break;
+                case WatchedCrontabs scan: HandleScan(round, scan); break;
+                case CrontabOrders orders: HandleOrders(round, orders); break;
+                case NodeReady ready: HandleNodeReady(round, ready); break;
+                default: round.Handle(message); break;
             }
         }
 
-        round.TakeDoubts();
+        round.ProcessNodeWaits();
         var due = partition.Queue.TakeDue(Now);
-        if (!isStopping) round.TakeDue(due);
+        if (!isStopping) round.PlanDueJobs(due);
         else foreach (var id in due) round.Apply(id, decision => Planning.Plan(decision, "its node was stopping"));
         var hasChanged = isFirst || resets || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates) || !once.SequenceEqual(onceLines);
         return new LocalRound(round, TakeResults(round), hasChanged);
     }
 
     // The local partition treats these lines as ordinary jobs. The flag only stops the scheduler from planning them.
-    private static JobDefinition AsLocal(JobDefinition job, bool isLocal) => job with { Crontab = job.Crontab! with { IsLocal = isLocal } };
+    private static JobDefinition WithIsLocal(JobDefinition job, bool isLocal) => job with { Crontab = job.Crontab! with { IsLocal = isLocal } };
 
     private static void CatchUp(Decision decision, TimeSpan jump)
     {
@@ -135,11 +135,11 @@ internal sealed class LocalPlanner
         Planning.Plan(decision, cause);
     }
 
-    private void Take(PartitionRound round, WatchedCrontabs scan)
+    private void HandleScan(PartitionRound round, WatchedCrontabs scan)
     {
-        if (!hasLines) ApplyToAll(round, decision => SettleDowntime(decision, scan.CronHasRun));
+        if (!hasLines) ApplyToAll(round, decision => HandleMissedDueTimes(decision, scan.CronHasRun));
         hasLines = true;
-        var lines = scan.Lines.Select(line => line.Declared).ToLookup(job => job.IsLocal);
+        var lines = scan.Lines.Select(line => line.DeclaredJob).ToLookup(job => job.IsLocal);
         var inherited = InheritedPauses([.. lines[true], .. lines[false]], scan.Inactive);
         var known = onceLines.ToDictionary(line => line.Job.Name);
         Inactive = scan.Inactive;
@@ -154,8 +154,8 @@ internal sealed class LocalPlanner
         var gone = partition.Jobs.All.Select(job => job.Name).Except(lines[true].Select(job => job.Name))
             .Except(scan.Inactive.Select(line => line.Job)).ToList();
         foreach (var id in lastEnds.Keys.Where(id => partition.Jobs.Find(id) is null)) lastEnds.Remove(id);
-        foreach (var id in gone) round.Remove(id);
-        foreach (var job in lines[true]) round.Define(AsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
+        foreach (var id in gone) round.DeleteJob(id);
+        foreach (var job in lines[true]) round.SaveLineJob(WithIsLocal(job, false), Now, inherited.GetValueOrDefault(job.Name));
         foreach (var id in scan.RebootLines) round.RunAtStart(id);
     }
 
@@ -169,7 +169,7 @@ internal sealed class LocalPlanner
             .Where(pair => before[pair.Value].Pause is not null).ToDictionary(pair => pair.Key, pair => before[pair.Value].Pause!);
     }
 
-    private void SettleDowntime(Decision decision, bool cronHasRun)
+    private void HandleMissedDueTimes(Decision decision, bool cronHasRun)
     {
         if (cronHasRun) LocalJobs.SkipOverdue(decision, "cron was in charge of this line");
         else if (savedBoot == LocalState.Outdated) LocalJobs.SkipUnrecorded(decision);
@@ -177,27 +177,27 @@ internal sealed class LocalPlanner
         else Planning.Plan(decision, NodeWasDown);
     }
 
-    private void Take(PartitionRound round, CrontabOrders orders)
+    private void HandleOrders(PartitionRound round, CrontabOrders orders)
     {
         var pauses = orders.Pauses.DistinctBy(line => line.Job).ToDictionary(line => line.Job, line => line.Pause);
         foreach (var job in partition.Jobs.All.Where(job => (job.Pause is not null && !undeclared.Contains(job.Name)) || pauses.ContainsKey(job.Name)).ToList())
-            round.Apply(job.Name, decision => LocalJobs.Follow(decision, pauses.GetValueOrDefault(job.Name)));
+            round.Apply(job.Name, decision => LocalJobs.SyncPause(decision, pauses.GetValueOrDefault(job.Name)));
         onceLines = [.. onceLines.Select(line => undeclared.Contains(line.Job.Name) ? line : line with { Pause = pauses.GetValueOrDefault(line.Job.Name) })];
         // The scheduler resends these orders, so they can wait until the executor is ready.
         foreach (var wanted in orders.Executions.Where(wanted => wanted.KillReason is not null || partition.Nodes.Eligible.Count > 0))
-            round.Apply(wanted.Id.Job, decision => LocalJobs.Follow(decision, wanted));
+            round.Apply(wanted.Id.Job, decision => LocalJobs.SyncExecution(decision, wanted));
         if (!orders.IsProvisional) Duplicates = orders.Duplicates;
     }
 
     // An earlier process that is not among the executor's predecessors ran before a reboot. What it started is unknown, regardless of the clock.
-    private void Take(PartitionRound round, NodeReady ready)
+    private void HandleNodeReady(PartitionRound round, NodeReady ready)
     {
-        foreach (var id in inDoubt.Except(ready.Entries.Select(entry => entry.Id)))
+        foreach (var id in inDoubtAttempts.Except(ready.Entries.Select(entry => entry.Id)))
             round.Apply(id.Execution.Job, decision => LocalJobs.EndUnrecorded(decision, id));
-        inDoubt = [];
-        round.Take(ready);
+        inDoubtAttempts = [];
+        round.Handle(ready);
         var earlier = partition.Jobs.Placements.Select(placed => placed.On).Except(ready.Predecessors.Add(ready.Node.Incarnation)).ToList();
-        foreach (var process in earlier) round.Take(NodeGone.WithoutWord(process));
+        foreach (var process in earlier) round.Handle(NodeGone.Unfenced(process));
     }
 
     private void Rewind(PartitionRound round)
@@ -216,16 +216,16 @@ internal sealed class LocalPlanner
         // The mirror derives the records of attempts that never started from the runs.
         var skips = ImmutableArray.CreateBuilder<SkipRecord>();
         while (partition.Outbox.Count > 0)
-            foreach (var send in partition.Outbox.Due(Now)) skips.AddRange(partition.Outbox.Acknowledge(send.Batch.Number)!.Skips);
+            foreach (var send in partition.Outbox.TakeDue(Now)) skips.AddRange(partition.Outbox.Acknowledge(send.Batch.Number)!.Skips);
         var runs = from end in round.Events.OfType<JobEvent.ExecutionEnded>()
                    let execution = partition.Closed.Find(end.Execution, Now)
                    where execution is not null
-                   select new LocalRun(execution, StartedAt: null, new LastOutcome(end.Execution, end.Outcome, end.Reason, Stamp(end)));
+                   select new LocalRun(execution, StartedAt: null, new LastOutcome(end.Execution, end.Outcome, end.Reason, GetUniqueTimestamp(end)));
         return new LocalResults([.. runs], skips.ToImmutable(), []);
     }
 
     // The mirror detects duplicate results by timestamp, so each result of a job needs a distinct one.
-    private DateTimeOffset Stamp(JobEvent.ExecutionEnded end) =>
+    private DateTimeOffset GetUniqueTimestamp(JobEvent.ExecutionEnded end) =>
         lastEnds[end.Job] = Instants.Later(end.At, lastEnds.GetValueOrDefault(end.Job).AddMilliseconds(1));
 }
 

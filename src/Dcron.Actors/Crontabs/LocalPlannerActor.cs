@@ -17,9 +17,9 @@ namespace Dcron.Actors.Crontabs;
 internal sealed class LocalPlannerActor : UntypedActor
 {
     /// <summary>How long a node without saved state waits for its pauses and duplicates. Lines that are due meanwhile start late.</summary>
-    private static readonly TimeSpan FirstSyncWithin = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan FirstSyncTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan SyncProblemThreshold = TimeSpan.FromMinutes(1);
 
     private readonly NodeInfo node;
     private readonly NodeCrontabs crontabs;
@@ -46,7 +46,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         planner = new LocalPlanner(settings, saved, boot, now, log);
         sync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
         timer = new WakeTimer(clock, Self);
-        holdUntil = saved is null ? now + FirstSyncWithin : now;
+        holdUntil = saved is null ? now + FirstSyncTimeout : now;
     }
 
     protected override void PostRestart(Exception reason)
@@ -54,7 +54,7 @@ internal sealed class LocalPlannerActor : UntypedActor
         crontabs.Problem = "The planner of this node's crontabs has failed. See the node's log";
         // Omit the @reboot lines, which may have run already.
         if ((scan = crontabs.Scan) is not null) inbox.Add(scan with { RebootLines = [] });
-        timer.At(clock.Now().AddSeconds(1));
+        timer.WakeAt(clock.Now().AddSeconds(1));
     }
 
     protected override void PostStop() => timer.Dispose();
@@ -67,31 +67,31 @@ internal sealed class LocalPlannerActor : UntypedActor
             case RecordAttempts m: records.Add((m, Sender)); break;
             case WatchedCrontabs m: inbox.Add(scan = m); break;
             case CrontabOrders or Order.SyncCrontabs or NodeReports or NodeLeaving or NodeReady: inbox.Add(message); break;
-            case Saved m: Conclude(m); return;
+            case SavedRound m: FinishRound(m); return;
             case Status.Failure m: throw new InvalidOperationException("Cannot save the state of the watched crontabs.", m.Cause);
             case Wake: break;
             default: Unhandled(message); return;
         }
 
-        Work();
+        RunRound();
     }
 
-    private void Work()
+    private void RunRound()
     {
         if (isSaving || scan is null) return;
         var now = clock.Now();
         var wasSetBack = planner.IsClockSetBack;
-        var round = planner.Decide(inbox.FindAll(sync.Take), now);
-        if (round.HasChanged || wasSetBack != planner.IsClockSetBack || records.Count > 0) sync.NoteNews();
+        var round = planner.RunRound(inbox.FindAll(sync.FilterMessage), now);
+        if (round.HasChanged || wasSetBack != planner.IsClockSetBack || records.Count > 0) sync.MarkChanged();
         var session = crontabs.Session is var current && sync.IsDue(current, now) ? current : null;
-        var saved = new Saved(round, [.. records], session, new Committed(null, diskProblem));
+        var saved = new SavedRound(round, [.. records], session, new CommitResult(null, diskProblem));
         inbox.Clear();
         records.Clear();
         if (round.HasChanged || saved.Records.Count > 0 || session is not null || removedThrough != sync.RecordedThrough) Save(saved);
-        else Conclude(saved);
+        else FinishRound(saved);
     }
 
-    private void Save(Saved pending)
+    private void Save(SavedRound pending)
     {
         var (state, through) = (pending.Round.HasChanged ? planner.State : null, sync.RecordedThrough);
         var results = pending.Records.Select(one => new LocalResults([], [], one.Batch.Records)).Append(pending.Round.Results).Where(part => !part.IsEmpty);
@@ -99,18 +99,18 @@ internal sealed class LocalPlannerActor : UntypedActor
         _ = Task.Run(() => pending with { Disk = store.Commit(state, results, through, readsHead: pending.Session is not null) }).PipeTo(Self);
     }
 
-    private void Conclude(Saved saved)
+    private void FinishRound(SavedRound saved)
     {
         var now = clock.Now();
         (isSaving, diskProblem) = (false, saved.Disk.Problem);
         (crontabs.Duplicates, crontabs.Attempts) = (planner.Duplicates, planner.Attempts);
-        saved.Round.Round.Conclude(Self);
+        saved.Round.Round.Complete(Self);
         foreach (var (batch, executor) in saved.Records) executor.Tell(new AttemptsRecorded(batch.From, batch.Number));
         if (saved is { Session: { } session, Disk.Head: { } head })
-            session.Relay.Tell(sync.Report(session, planner, head, isSaved: diskProblem is null, now), ActorRefs.NoSender);
-        if (!isLinked && (sync.HasSynced || now.Reaches(holdUntil, FirstSyncWithin))) LinkExecutor();
+            session.Relay.Tell(sync.CreateReport(session, planner, head, isSaved: diskProblem is null, now), ActorRefs.NoSender);
+        if (!isLinked && (sync.HasSynced || now.HasReached(holdUntil, FirstSyncTimeout))) LinkExecutor();
         PublishProblems(now);
-        timer.At(Instants.Earliest(planner.NextWake, now.AddSeconds(1)));
+        timer.WakeAt(Instants.Earliest(planner.NextWake, now.AddSeconds(1)));
         if (inbox.Count > 0 || records.Count > 0) Self.Tell(Wake.Instance);
     }
 
@@ -123,8 +123,8 @@ internal sealed class LocalPlannerActor : UntypedActor
 
     private void PublishProblems(DateTimeOffset now)
     {
-        List<string> current = [.. OwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
-        var misnamed = crontabs.Misnamed.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredName}");
+        List<string> current = [.. GetOwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
+        var misnamed = crontabs.Misnamed.Select(path => $"{path}: the file does not run: {CrontabReader.IgnoredFileNameReason}");
         List<string> logged = [.. current, .. misnamed, .. scan?.Hints ?? []];
         if (crontabs.WhyNoLineRuns is not null) logged.Add("the file has no valid line, so nothing runs and this node is not ready");
         foreach (var problem in logged.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
@@ -133,15 +133,15 @@ internal sealed class LocalPlannerActor : UntypedActor
         crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);
     }
 
-    private IEnumerable<string> OwnProblems(DateTimeOffset now)
+    private IEnumerable<string> GetOwnProblems(DateTimeOffset now)
     {
         if (planner.IsClockSetBack)
             yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. {MissReason.ClockSetBack.Remedy("").TrimEnd('.')}";
         if (diskProblem is not null) yield return diskProblem;
-        if (sync.FailingSince is { } since && now - since > Minute)
+        if (sync.FailingSince is { } since && now - since > SyncProblemThreshold)
             yield return $"No result of a plain line has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
     }
 
     /// <param name="Session">Null if no report is due.</param>
-    private sealed record Saved(LocalRound Round, IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records, SchedulerSession? Session, Committed Disk);
+    private sealed record SavedRound(LocalRound Round, IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records, SchedulerSession? Session, CommitResult Disk);
 }

@@ -30,10 +30,10 @@ internal sealed class LocalStore : IDisposable
     {
         (StateFile, this.fallback, this.warn) = (Path.Combine(folder, "state"), fallback, warn);
         PrivateFile.CreateFolder(folder);
-        ownership = Own(folder);
+        ownership = AcquireLock(folder);
         outbox = new LocalOutbox(Path.Combine(folder, OutboxName), warn);
         if (fallback.Find() is { } kept) new LocalOutbox(Path.Combine(kept, OutboxName), warn).MoveTo(outbox);
-        var file = fallback.Latest(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
+        var file = fallback.GetLatestPath(StateFile) is var latest && File.Exists(latest) ? latest : OutdatedFile;
         if (File.Exists(file) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(file))) is { } cause)
             warn($"Cannot read {file}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
         // The fallback copy is gone, as in a new container. On a read-only disk, the last process could not even rename the outdated file.
@@ -51,7 +51,7 @@ internal sealed class LocalStore : IDisposable
     private string OutdatedFile => StateFile + ".outdated";
 
     /// <exception cref="IOException">Another process of this node is running.</exception>
-    public static FileStream Own(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
+    public static FileStream AcquireLock(string folder) => FallbackFolder.TakeLock(Path.Combine(folder, "lock"));
 
     /// <summary>Runs a file operation. Returns the error message, or null on success.</summary>
     public static string? Try(Action operation)
@@ -69,14 +69,14 @@ internal sealed class LocalStore : IDisposable
 
     /// <summary>Results are written first: after a crash they may then be reported twice, but never lost.</summary>
     /// <param name="next">The new state, or null if it is unchanged.</param>
-    public Committed Commit(LocalState? next, IEnumerable<LocalResults> results, long recordedThrough, bool readsHead)
+    public CommitResult Commit(LocalState? next, IEnumerable<LocalResults> results, long recordedThrough, bool readsHead)
     {
         lock (gate)
         {
             outbox.RemoveThrough(recordedThrough);
             foreach (var part in results) outbox.Add(part);
             if ((next ?? (problem is null ? null : state)) is { } unsaved) Save(state = unsaved);
-            return new Committed(readsHead ? outbox.ReadHead() : null, problem);
+            return new CommitResult(readsHead ? outbox.ReadHead() : null, problem);
         }
     }
 
@@ -110,4 +110,4 @@ internal sealed class LocalStore : IDisposable
 }
 
 /// <param name="Problem">Why the state could not be saved, or null on success.</param>
-internal sealed record Committed(OutboxHead? Head, string? Problem);
+internal sealed record CommitResult(OutboxHead? Head, string? Problem);

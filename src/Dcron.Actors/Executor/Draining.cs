@@ -13,20 +13,20 @@ internal static class Draining
 {
     private static readonly TimeSpan KillAfter = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan LastReports = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan FinalReportTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The maximum duration of a drain.</summary>
-    public static TimeSpan Longest(DcronSettings settings) => settings.DrainTimeout + KillAfter + LastReports + TimeSpan.FromSeconds(5);
+    public static TimeSpan GetMaxDuration(DcronSettings settings) => settings.DrainTimeout + KillAfter + FinalReportTimeout + TimeSpan.FromSeconds(5);
 
     /// <summary>Raises the timeout of the shutdown phase to cover the drain.</summary>
     public static Config Config(DcronSettings settings) => ConfigurationFactory.ParseString(
-        $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)Longest(settings).TotalMilliseconds} ms");
+        $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)GetMaxDuration(settings).TotalMilliseconds} ms");
 
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () =>
         {
-            if (NodeRemoval.IsRemoved(system)) return DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock);
-            var stop = ComesBack(system) ? StopWork.ForRestart : StopWork.Instance;
+            if (NodeRemoval.IsRemoved(system)) return DrainAsync(executor, StopWork.AfterDowning, TimeSpan.Zero, clock);
+            var stop = WillRestart(system) ? StopWork.ForRestart : StopWork.Instance;
             return DrainAsync(executor, stop, settings.DrainTimeout, clock);
         });
 
@@ -34,7 +34,7 @@ internal static class Draining
     /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by then; with the stop
     /// time it moves the later ones to other nodes instead of recording them as lost.
     /// </summary>
-    public static void RegisterFarewell(ActorSystem system, IActorRef executor, Func<DateTimeOffset, Task> report) =>
+    public static void RegisterStopTimeReport(ActorSystem system, IActorRef executor, Func<DateTimeOffset, Task> report) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseClusterLeave, "farewell", async () =>
         {
             await report(await executor.Ask<DateTimeOffset>(AskStopTime.Instance));
@@ -50,20 +50,20 @@ internal static class Draining
         return Task.CompletedTask;
     }
 
-    private static bool ComesBack(ActorSystem system) =>
+    private static bool WillRestart(ActorSystem system) =>
         CoordinatedShutdown.Get(system).ShutdownReason is Restarting or Rejoining or CoordinatedShutdown.ClusterJoinUnsuccessfulReason;
 
     private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
     {
         Task drained = executor.Ask<WorkStopped>(stop);
-        if (await EndsAsync(timeout)) return Done.Instance;
+        if (await WaitForDrainAsync(timeout)) return Done.Instance;
         executor.Tell(EndAll.Instance);
-        if (await EndsAsync(KillAfter)) return Done.Instance;
+        if (await WaitForDrainAsync(KillAfter)) return Done.Instance;
         executor.Tell(KillAll.Instance);
-        await EndsAsync(LastReports);
+        await WaitForDrainAsync(FinalReportTimeout);
         return Done.Instance;
 
-        async Task<bool> EndsAsync(TimeSpan within)
+        async Task<bool> WaitForDrainAsync(TimeSpan within)
         {
             await drained.WaitAsync(within, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return drained.IsCompleted;

@@ -10,51 +10,51 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     private readonly long length = (long)length.TotalMilliseconds;
     private readonly Dictionary<Address, Confirmation> confirmed = [];
     private IReadOnlyList<Address> schedulers = [];
-    private IReadOnlyList<Address> all = [];
-    private long? since;
-    private long? asked;
+    private IReadOnlyList<Address> schedulersIncludingJoining = [];
+    private long? validFrom;
+    private long? firstRequestAt;
 
     /// <summary>Updates the set of scheduler nodes and returns the timestamp for the next request.</summary>
     /// <param name="schedulers">All scheduler-role members as this node sees them, reachable or not, the lowest address first.</param>
-    /// <param name="coming">Scheduler nodes that are joining.</param>
-    public long Ask(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? coming = null)
+    /// <param name="joining">Scheduler nodes that are joining.</param>
+    public long BeginRequest(IReadOnlyList<Address> schedulers, IReadOnlyList<Address>? joining = null)
     {
-        (this.schedulers, all) = (schedulers, coming is { Count: > 0 } ? [.. schedulers, .. coming] : schedulers);
-        foreach (var gone in confirmed.Keys.Except(all).ToList()) confirmed.Remove(gone);
-        since = Since();
+        (this.schedulers, schedulersIncludingJoining) = (schedulers, joining is { Count: > 0 } ? [.. schedulers, .. joining] : schedulers);
+        foreach (var gone in confirmed.Keys.Except(schedulersIncludingJoining).ToList()) confirmed.Remove(gone);
+        validFrom = ComputeValidFrom();
         var now = clock.Milliseconds;
-        asked ??= now;
+        firstRequestAt ??= now;
         return now;
     }
 
     /// <summary>Whether there is no valid lease although the first request is at least one lease period old.</summary>
-    public bool IsMissing => !IsValid && asked is { } at && clock.Milliseconds - at >= length;
+    public bool IsMissing => !IsValid && firstRequestAt is { } at && clock.Milliseconds - at >= length;
 
-    public bool IsValid => since is { } at && clock.Milliseconds - at < length;
+    public bool IsValid => validFrom is { } at && clock.Milliseconds - at < length;
 
     /// <param name="stamp">The timestamp of the answered request.</param>
-    public void Confirm(Address by, long stamp, MembershipVerdict word = default)
+    public void Confirm(Address by, long stamp, MembershipVerdict verdict = default)
     {
         var known = confirmed.GetValueOrDefault(by);
         if (stamp > clock.Milliseconds || (known is not null && stamp <= known.Stamp)) return;
         // Subtract the read's age from the request time, which gives a safe lower bound for when the table was read.
-        var readAt = word.LookAge is { } age ? stamp - (long)Math.Ceiling(age.TotalMilliseconds) : known?.ReadAt;
-        confirmed[by] = new Confirmation(stamp, word.HasList, word.Spares, word.HasList && !word.Spares ? null : readAt);
-        since = Since();
+        var readAt = verdict.ObservationAge is { } age ? stamp - (long)Math.Ceiling(age.TotalMilliseconds) : known?.ReadAt;
+        confirmed[by] = new Confirmation(stamp, verdict.HasList, verdict.KeepsExecutor, verdict.HasList && !verdict.KeepsExecutor ? null : readAt);
+        validFrom = ComputeValidFrom();
     }
 
-    private long? Since() => confirmed.Values.Any(c => c.HasList) ? SinceByList() : SinceByMost();
+    private long? ComputeValidFrom() => confirmed.Values.Any(c => c.HasTable) ? ComputeValidFromTable() : ComputeValidFromMajority();
 
-    private long? SinceByList()
+    private long? ComputeValidFromTable()
     {
         var read = confirmed.Values.Max(c => c.ReadAt);
-        var isSpared = all.Count > 0 && all.All(a => confirmed.TryGetValue(a, out var c) && c.Spares);
-        var spared = isSpared ? all.Min(a => confirmed[a].Stamp) : (long?)null;
+        var isSpared = schedulersIncludingJoining.Count > 0 && schedulersIncludingJoining.All(a => confirmed.TryGetValue(a, out var c) && c.HasNotDowned);
+        var spared = isSpared ? schedulersIncludingJoining.Min(a => confirmed[a].Stamp) : (long?)null;
         return read > spared || spared is null ? read : spared;
     }
 
     // The latest timestamp since which a quorum has confirmed.
-    private long? SinceByMost()
+    private long? ComputeValidFromMajority()
     {
         var (count, lowest) = (0, false);
         foreach (var (by, stamp) in confirmed.Where(c => schedulers.Contains(c.Key)).Select(c => (c.Key, c.Value.Stamp)).OrderByDescending(c => c.Stamp))
@@ -68,5 +68,5 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     }
 
     /// <param name="ReadAt">A lower bound for when the confirming node last read the membership table.</param>
-    private sealed record Confirmation(long Stamp, bool HasList, bool Spares, long? ReadAt);
+    private sealed record Confirmation(long Stamp, bool HasTable, bool HasNotDowned, long? ReadAt);
 }

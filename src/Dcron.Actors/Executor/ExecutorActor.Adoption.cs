@@ -19,18 +19,18 @@ internal sealed partial class ExecutorActor
     private ImmutableArray<Incarnation> predecessors = [];
 
     /// <summary>False if the scheduler's release records a departed node's attempts as lost immediately.</summary>
-    private bool schedulerAwaits = true;
+    private bool schedulerAwaitsRestart = true;
 
-    private bool MayLeaveCommands => settings.Adopts && schedulerAwaits;
+    private bool CanHandOverCommands => settings.IsAdoptionEnabled && schedulerAwaitsRestart;
 
-    private void NoteScheduler(Hello hello)
+    private void CheckSchedulerSupportsAdoption(Hello hello)
     {
-        if (settings.Adopts && schedulerAwaits && !hello.AwaitsReturn)
+        if (settings.IsAdoptionEnabled && schedulerAwaitsRestart && !hello.AwaitsReturn)
             log.Warning("The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes.");
-        schedulerAwaits = hello.AwaitsReturn;
-        if (schedulerAwaits) return;
+        schedulerAwaitsRestart = hello.AwaitsReturn;
+        if (schedulerAwaitsRestart) return;
         // An older scheduler may already have restarted these attempts elsewhere, and would not terminate them here.
-        foreach (var id in unconfirmedExclusive) CutOffLate(id);
+        foreach (var id in unconfirmedExclusive) TerminateAfterLateReturn(id);
     }
 
     // The first order batch proves that the scheduler has the ledger.
@@ -40,11 +40,11 @@ internal sealed partial class ExecutorActor
         runners.Shims?.Confirm();
     }
 
-    private void CutOffLate(AttemptId id) => running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
+    private void TerminateAfterLateReturn(AttemptId id) => running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
-    private Handover? HandoverOf(ArmedAttempt attempt, DateTimeOffset startedAt)
+    private Handover? CreateHandover(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
-        if (!MayLeaveCommands || attempt.Work is not ShellWork) return null;
+        if (!CanHandOverCommands || attempt.Work is not ShellWork) return null;
         TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
@@ -65,12 +65,12 @@ internal sealed partial class ExecutorActor
             else AdoptCommand(command, recorded: null);
         }
 
-        var adopted = ledger.Running;
+        var adopted = ledger.RunningCount;
         if (adopted > 0) log.Info("Commands adopted from a previous process of this node: {0}.", adopted);
         foreach (var before in recorded.Values) AdoptOrphan(before);
         if (recorded.Count > 0)
             log.Warning(
-                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", recorded.Count, ledger.Running - adopted);
+                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", recorded.Count, ledger.RunningCount - adopted);
     }
 
     private void AdoptCommand(ShimCommand command, AttemptResult? recorded)
@@ -79,32 +79,32 @@ internal sealed partial class ExecutorActor
         ledger.Adopt(attempt, command.StartedAt, supervised: true);
         if (recorded is null)
         {
-            if (command.Process is { } process) starts.Began(attempt.Id, process.Pid);
+            if (command.Process is { } process) starts.RecordProcess(attempt.Id, process.Pid);
             if (attempt.Exclusive) unconfirmedExclusive.Add(attempt.Id);
-            NoteRunningLine(attempt);
+            TrackRunningLine(attempt);
             running.Adopt(attempt, command);
         }
         else
         {
-            var output = OutputCopier.AfterEarlierCopy(attempt, command.Output, command.Files);
-            Conclude(attempt, recorded, output.ToText(), output.Cut);
+            var output = OutputCopier.GetHistoryOutputAfterEarlierCopy(attempt, command.Output, command.Files);
+            FinishAttempt(attempt, recorded, output.ToText(), output.OmittedBytes);
         }
     }
 
     private void AdoptOrphan(StartedAttempt before)
     {
         ledger.Adopt(before.ToArmed(), before.StartedAt);
-        if (before.Result is { } result) Conclude(before.ToArmed(), CutOff.Correct(before.Id, result), "", 0);
-        else if (orphans.Take(before) is { } gone) BookOrphan(gone);
+        if (before.Result is { } result) FinishAttempt(before.ToArmed(), CutOff.UpgradeLegacyResult(before.Id, result), "", 0);
+        else if (orphans.Watch(before) is { } gone) RecordOrphanResult(gone);
     }
 
     private void OnOrphanEnded(OrphanEnded ended)
     {
         orphans.Forget(ended.Attempt.Id);
-        BookOrphan(ended);
-        ReportDrained();
+        RecordOrphanResult(ended);
+        CheckDrainProgress();
     }
 
-    private void BookOrphan(OrphanEnded ended) =>
-        Conclude(ended.Attempt.ToArmed(), new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()), "", 0);
+    private void RecordOrphanResult(OrphanEnded ended) =>
+        FinishAttempt(ended.Attempt.ToArmed(), new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()), "", 0);
 }

@@ -9,27 +9,27 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     /// <summary>Null in the local executor, and on a node that watches nothing.</summary>
-    private NodeCrontabs? Relayed => peers.AreLocal ? null : crontabs;
+    private NodeCrontabs? RelayedCrontabs => peers.AreLocal ? null : crontabs;
 
-    private ImmutableArray<AttemptView> LocalAttempts => Relayed?.Attempts ?? [];
+    private ImmutableArray<AttemptView> LocalAttempts => RelayedCrontabs?.Attempts ?? [];
 
-    private int RunningOnNode => ledger.Running + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
+    private int RunningOnNode => ledger.RunningCount + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
 
-    private string? CrontabProblem => Relayed is not null && !schedulerAwaits
+    private string? CrontabProblem => RelayedCrontabs is not null && !schedulerAwaitsRestart
         ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
-        : Relayed?.ScanProblem ?? Relayed?.Problem;
+        : RelayedCrontabs?.ScanProblem ?? RelayedCrontabs?.Problem;
 
     private void ConnectPlanner(Hello hello)
     {
-        if (Relayed is not { } relayed) return;
+        if (RelayedCrontabs is not { } relayed) return;
         // Releases that do not await a node's restart do not support crontabs either.
         relayed.Session = hello.AwaitsReturn ? new SchedulerSession(hello.Term, self, hello.Session, Self) : null;
-        TellPlanner(new Order.SyncCrontabs());
+        SendToPlanner(new Order.SyncCrontabs());
     }
 
-    private void TellPlanner(object message) => Relayed?.Planner.Tell(message, ActorRefs.NoSender);
+    private void SendToPlanner(object message) => RelayedCrontabs?.Planner.Tell(message, ActorRefs.NoSender);
 
-    private void NoteRunningLine(ArmedAttempt attempt)
+    private void TrackRunningLine(ArmedAttempt attempt)
     {
         if (attempt.LineDigest is { } digest) crontabs?.Running[attempt.Id] = digest;
     }
@@ -42,15 +42,15 @@ internal sealed partial class ExecutorActor
         if (crontabs?.Resolve(ordered, out why) is { } line)
         {
             var attempt = ordered with { Work = line.Job.Work, Labels = line.Job.Labels, CopyOutput = line.Job.CopyOutput, Timeout = line.Job.Timeout };
-            NoteRunningLine(attempt);
-            running.Start(attempt, HandoverOf(attempt, at), line.Launch);
-            NoteRuns(attempt, at);
+            TrackRunningLine(attempt);
+            running.Start(attempt, CreateHandover(attempt, at), line.Launch);
+            RecordStarted(attempt, at);
             return;
         }
 
         // A declined attempt is retried, which is pointless for a per-node line that cannot be read.
         if (crontabs?.Scan?.Inactive.FirstOrDefault(one => one.Job == ordered.Id.Execution.Job) is { Cause: var cause })
             why = peers.AreLocal ? StoredReason.Inactive(settings.NodeName, cause) : StoredReason.DeclinedAsInactive(settings.NodeName, cause);
-        Conclude(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at), "", 0);
+        FinishAttempt(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at), "", 0);
     }
 }

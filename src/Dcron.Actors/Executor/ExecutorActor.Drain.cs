@@ -8,27 +8,27 @@ namespace Dcron.Actors.Executor;
 // The executor's part of a graceful shutdown. The Draining class enforces the timeouts.
 internal sealed partial class ExecutorActor
 {
-    private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan RevocationTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>The final part of a drain, in which no per-node line starts. A restart still catches up on a gap of this length.</summary>
-    private static readonly TimeSpan LinesStopFor = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan LineStopWindow = TimeSpan.FromSeconds(30);
 
     private PendingDrain? pendingDrain;
-    private IActorRef? drainedTo;
-    private bool isUnheard;
-    private bool leavesCommands;
+    private IActorRef? drainRequester;
+    private bool isDowned;
+    private bool handsOverCommands;
     private DateTimeOffset giveUpArmedAt;
 
     /// <summary>Running attempts that the drain does not wait for.</summary>
-    private int LeftToSuccessor => leavesCommands ? runners.Shims!.Adoptable : 0;
+    private int LeftToSuccessor => handsOverCommands ? runners.Shims!.AdoptableCount : 0;
 
-    private bool IsLeftToSuccessor(AttemptId id) => leavesCommands && runners.Shims!.IsAdoptable(id);
+    private bool IsLeftToSuccessor(AttemptId id) => handsOverCommands && runners.Shims!.IsAdoptable(id);
 
     // No other node runs per-node lines, so one long run must not block them all for the whole drain timeout.
     private void OnStop(StopWork stop)
     {
-        leavesCommands = stop != StopWork.Instance && MayLeaveCommands;
-        List<AttemptId> awaited = peers.AreLocal && settings.DrainTimeout > LinesStopFor
+        handsOverCommands = stop != StopWork.Instance && CanHandOverCommands;
+        List<AttemptId> awaited = peers.AreLocal && settings.DrainTimeout > LineStopWindow
             ? [.. ledger.Entries().Select(entry => entry.Id).Where(id => ledger.IsRunning(id) && !IsLeftToSuccessor(id))]
             : [];
         if (awaited.Count == 0)
@@ -43,25 +43,25 @@ internal sealed partial class ExecutorActor
 
     private void Drain(StopWork stop, IActorRef asker)
     {
-        (pendingDrain, drainedTo, isUnheard) = (null, asker, stop == StopWork.Unheard);
-        giveUpArmedAt = clock.Now() + GiveBackWithin;
+        (pendingDrain, drainRequester, isDowned) = (null, asker, stop == StopWork.AfterDowning);
+        giveUpArmedAt = clock.Now() + RevocationTimeout;
         var left = LeftToSuccessor;
-        var others = ledger.Running - left;
+        var others = ledger.RunningCount - left;
         if (left > 0) log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
-        if (isUnheard) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
+        if (isDowned) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
         else if (peers.AreLocal) log.Info("Waiting for {0} running crontab lines to finish.", others);
-        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", others, ledger.Armed);
+        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", others, ledger.ArmedCount);
         scheduler.Tell(new DrainNotice(ledger.Term, self));
-        ReportDrained();
+        CheckDrainProgress();
     }
 
     // Also sent if the start ledger is unwritable and nothing can start. Otherwise attempts placed here would wait forever.
-    private void SayIfNothingStarts(IActorRef to)
+    private void SendDrainNoticeIfNeeded(IActorRef to)
     {
-        if (drainedTo is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
+        if (drainRequester is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
     }
 
-    private void ReportDrained()
+    private void CheckDrainProgress()
     {
         if (pendingDrain is { } pending && IsDue(pending))
         {
@@ -69,46 +69,46 @@ internal sealed partial class ExecutorActor
             return;
         }
 
-        if (drainedTo is null || ledger.Running > LeftToSuccessor) return;
+        if (drainRequester is null || ledger.RunningCount > LeftToSuccessor) return;
         // Wait for the scheduler to revoke the armed attempts, but not indefinitely, because there may be no scheduler.
-        if (!isUnheard)
+        if (!isDowned)
         {
-            var isDoneWithArmed = ledger.Armed == 0 || clock.Now() >= giveUpArmedAt;
+            var isDoneWithArmed = ledger.ArmedCount == 0 || clock.Now() >= giveUpArmedAt;
             if (!isDoneWithArmed || !AreResultsSettled()) return;
         }
-        LeaveCommands();
-        drainedTo.Tell(WorkStopped.Instance);
+        HandOverCommands();
+        drainRequester.Tell(WorkStopped.Instance);
     }
 
     private bool IsDue(PendingDrain drain) =>
-        !drain.Awaited.Exists(ledger.IsRunning) || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LinesStopFor;
+        !drain.Awaited.Exists(ledger.IsRunning) || clock.GetElapsedTime(drain.Since) >= settings.DrainTimeout - LineStopWindow;
 
-    private bool AreResultsSettled() => ledger.Running == 0 ? ledger.IsQuiet : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
+    private bool AreResultsSettled() => ledger.RunningCount == 0 ? ledger.IsIdle : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
 
     // Reports the last start, not the current time, because attempts that became due during the drain have not started either.
-    private void TellStopTime()
+    private void ReplyWithStopTime()
     {
-        drainedTo ??= ActorRefs.Nobody;
+        drainRequester ??= ActorRefs.Nobody;
         Sender.Tell(lastStart);
     }
 
     private void EndAllWork()
     {
-        running.CutOffAll(except: IsLeftToSuccessor);
+        running.StopAllAsLost(except: IsLeftToSuccessor);
         orphans.EndAll();
-        if (ledger.Running <= LeftToSuccessor) LeaveCommands();
+        if (ledger.RunningCount <= LeftToSuccessor) HandOverCommands();
     }
 
     private void KillAllWork()
     {
         running.KillAll(except: IsLeftToSuccessor);
-        LeaveCommands();
+        HandOverCommands();
     }
 
     // Runs before the node leaves the cluster, so that the shims' fence timers start before the scheduler's return grace.
-    private void LeaveCommands()
+    private void HandOverCommands()
     {
-        if (!leavesCommands) return;
+        if (!handsOverCommands) return;
         reports.FlushSettled();
         _ = runners.Shims!.DetachAsync();
     }

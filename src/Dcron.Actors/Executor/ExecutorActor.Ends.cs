@@ -6,21 +6,21 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     // A node that may not start attempts must not stop others either. Overlap decisions do not depend on free slots.
-    private bool MayDecide => drainedTo is null && lease.IsValid && starts.MayStart;
+    private bool CanStartAttempts => drainRequester is null && lease.IsValid && starts.MayStart;
 
-    private DateTimeOffset? NextDecision => MayDecide ? ledger.NextDecision : null;
+    private DateTimeOffset? NextOverlapDecisionAt => CanStartAttempts ? ledger.NextOverlapDecision : null;
 
-    private void EndOverlapped()
+    private void ApplyOverlapPolicy()
     {
-        if (!MayDecide) return;
-        foreach (var overlapped in ledger.Decide(clock.Now())) End(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
+        if (!CanStartAttempts) return;
+        foreach (var overlapped in ledger.DecideOverlaps(clock.Now())) StopAttempt(overlapped.Attempt.Id, overlapped.Outcome, overlapped.Reason);
     }
 
-    private void End(AttemptId id, Outcome outcome, string reason)
+    private void StopAttempt(AttemptId id, Outcome outcome, string reason)
     {
         orphans.End(id);
         if (ledger.IsRunning(id)) running.Stop(id, Outcome.Cancelled, reason);
         else if (ledger.FindArmed(id) is { } armed)
-            Conclude(armed, new AttemptResult(outcome, null, reason, null, clock.Now()), "", 0);
+            FinishAttempt(armed, new AttemptResult(outcome, null, reason, null, clock.Now()), "", 0);
     }
 }

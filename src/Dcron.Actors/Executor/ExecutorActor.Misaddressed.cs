@@ -7,17 +7,17 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     /// <summary>The maximum number of orders listed in a log line.</summary>
-    private const int MaxNamed = 3;
+    private const int MaxLoggedOrders = 3;
 
-    private void NoteMisaddressed(OrderBatch batch)
+    private void LogMisaddressed(OrderBatch batch)
     {
-        var named = string.Join(", ", batch.Orders.Take(MaxNamed).Select(Name));
-        var more = batch.Orders.Length > MaxNamed ? $" and {batch.Orders.Length - MaxNamed} more" : "";
+        var named = string.Join(", ", batch.Orders.Take(MaxLoggedOrders).Select(DescribeOrder));
+        var more = batch.Orders.Length > MaxLoggedOrders ? $" and {batch.Orders.Length - MaxLoggedOrders} more" : "";
         log.Info("Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.", batch.To, self, named, more);
     }
 
     // Never log the order itself, because its work may contain secrets.
-    private static string Name(Order order) => order switch
+    private static string DescribeOrder(Order order) => order switch
     {
         Order.Arm x => $"arm {x.Attempt.Id}",
         Order.Disarm x => $"disarm {x.Attempt}",

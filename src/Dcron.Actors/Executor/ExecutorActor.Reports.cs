@@ -9,34 +9,34 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     /// <summary>Results are batched while at least this many due attempts wait for a slot.</summary>
-    internal const int GatherFrom = 100;
+    internal const int BatchingThreshold = 100;
 
-    internal static readonly TimeSpan LongestGathering = TimeSpan.FromMilliseconds(250);
+    internal static readonly TimeSpan MaxBatchDelay = TimeSpan.FromMilliseconds(250);
 
     /// <summary>Null if no report is being delayed.</summary>
-    private DateTimeOffset? gathersUntil;
+    private DateTimeOffset? batchDeadline;
 
-    private void Conclude(ArmedAttempt attempt, AttemptResult result, string output, long cut)
+    private void FinishAttempt(ArmedAttempt attempt, AttemptResult result, string output, long cut)
     {
-        if (reports.Conclude(attempt, result, output, cut)) Self.Tell(Flush.Instance);
+        if (reports.AddResult(attempt, result, output, cut)) Self.Tell(Flush.Instance);
     }
 
-    private void Add(Report report)
+    private void QueueReport(Report report)
     {
         // Flush through the mailbox, so that reports from already queued messages join the same batch.
         if (reports.Add(report)) Self.Tell(Flush.Instance);
     }
 
-    private void SendOrGather()
+    private void SendOrDelayReports()
     {
         var now = clock.Now();
-        var until = gathersUntil ?? now + LongestGathering;
-        if (ledger.AwaitingSlot >= GatherFrom && !reports.HasAnswer && !now.Reaches(until, LongestGathering))
+        var until = batchDeadline ?? now + MaxBatchDelay;
+        if (ledger.AwaitingSlot >= BatchingThreshold && !reports.HasAnswer && !now.HasReached(until, MaxBatchDelay))
         {
-            if (gathersUntil is not null) return;
+            if (batchDeadline is not null) return;
 
             // The next round of starts sets the timer.
-            gathersUntil = until;
+            batchDeadline = until;
             Self.Tell(Wake.Instance);
             return;
         }
@@ -46,20 +46,20 @@ internal sealed partial class ExecutorActor
 
     private void SendReports()
     {
-        gathersUntil = null;
+        batchDeadline = null;
         reports.Send(scheduler);
         SendHistory();
     }
 
     private void SendHistory()
     {
-        if (gathersUntil is null) reports.SendHistory(peers.Histories(), clock.Now(), Self);
+        if (batchDeadline is null) reports.SendHistory(peers.Histories(), clock.Now(), Self);
     }
 
     private void OnRecorded(long number)
     {
-        if (!reports.Recorded(number)) return;
+        if (!reports.HandleHistoryAcknowledgement(number)) return;
         SendHistory();
-        ReportDrained();
+        CheckDrainProgress();
     }
 }

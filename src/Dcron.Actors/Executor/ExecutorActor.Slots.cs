@@ -15,15 +15,15 @@ internal sealed partial class ExecutorActor
     private void ReviewSlots()
     {
         MeasureCapacity();
-        if (ledger.AwaitingSlot == 0 || !MayDecide) return;
+        if (ledger.AwaitingSlot == 0 || !CanStartAttempts) return;
         ledger.TrimBacklogs(clock.Now());
-        ConcludeSkipped();
+        FinishSkippedAttempts();
         StartDue();
     }
 
     private void MeasureCapacity()
     {
-        var files = runners.MeasureOpenFiles(CapacityWith(files: null).Files);
+        var files = runners.MeasureOpenFiles(ComputeCapacity(files: null).RequiredFiles);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
         if (files is null && (ledger.Capacity.Requests ?? ledger.Capacity).OpenFileLimit is not null && ledger.SlotsInUse > 0) return;
         if (files is { } measured)
@@ -34,7 +34,7 @@ internal sealed partial class ExecutorActor
             files = measured with { Open = Math.Max(idleFiles, measured.Open - ofAttempts) };
         }
 
-        ledger.Capacity = CapacityWith(files);
+        ledger.Capacity = ComputeCapacity(files);
         // Fewer request slots alone are no reason to warn: hundreds remain, and a request that waits names the limit.
         if (warnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit) return;
         warnedOfFileLimit = true;
@@ -43,24 +43,24 @@ internal sealed partial class ExecutorActor
             limit, ledger.Capacity.Limit, settings.MaxRunning);
     }
 
-    private ExecutorCapacity CapacityWith(OpenFiles? files) =>
-        ExecutorCapacity.Of(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
+    private ExecutorCapacity ComputeCapacity(OpenFiles? files) =>
+        ExecutorCapacity.Create(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
 
-    private void ConcludeSkipped()
+    private void FinishSkippedAttempts()
     {
         if (ledger.TakeSkipped() is not { Count: > 0 } skipped) return;
-        foreach (var (attempt, reason) in skipped) Conclude(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()), "", 0);
+        foreach (var (attempt, reason) in skipped) FinishAttempt(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()), "", 0);
     }
 
-    private IEnumerable<AttemptView> Unfinished(JobId? job) =>
-        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue).Concat(ledger.Unfinished(clock.Now(), job));
+    private IEnumerable<AttemptView> ListUnfinishedAttempts(JobId? job) =>
+        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Select(WithLocalQueue).Concat(ledger.GetUnfinished(clock.Now(), job));
 
     // The local planner arms nothing ahead, so an armed attempt is waiting in the local executor.
     private AttemptView WithLocalQueue(AttemptView local) =>
-        local.State == AttemptState.Armed && Relayed?.LocalPulse?.Queued > 0 ? local with { State = AttemptState.Queued } : local;
+        local.State == AttemptState.Armed && RelayedCrontabs?.LocalPulse?.Queued > 0 ? local with { State = AttemptState.Queued } : local;
 
-    private NodeAttempts ShowAttempts(AskAttempts asked) => NodeAttempts.Of(Unfinished(asked.Job), asked.Max) with
+    private NodeAttempts ShowAttempts(AskAttempts asked) => NodeAttempts.FromAttempts(ListUnfinishedAttempts(asked.Job), asked.Max) with
     {
-        WaitReason = asked.Job is { } job ? ledger.WaitReason(job, settings.NodeName) : null,
+        WaitReason = asked.Job is { } job ? ledger.GetWaitReason(job, settings.NodeName) : null,
     };
 }

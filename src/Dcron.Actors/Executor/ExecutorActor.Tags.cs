@@ -11,12 +11,12 @@ namespace Dcron.Actors.Executor;
 // Reloaded tags are sent with the ledger. A scheduler plans on a node only after it has the ledger, so it never uses stale startup tags.
 internal sealed partial class ExecutorActor
 {
-    private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.Of(Context.System).Profile;
+    private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.For(Context.System).Profile;
     private (long Term, long Number, NodeProfile? Profile) session;
     private ImmutableSortedDictionary<string, string>? ignoredTags;
 
     // A repeated hello gets the ledger again, but the scheduler may keep the first answer.
-    private void NoteSession(Hello hello)
+    private void TrackSession(Hello hello)
     {
         if ((hello.Term, hello.Session) != (session.Term, session.Number)) session = (hello.Term, hello.Session, profile.Value);
     }
@@ -25,8 +25,8 @@ internal sealed partial class ExecutorActor
     {
         var tags = profile.Value?.Tags;
         // Releases that do not await a node's restart do not support reloads either.
-        if (!schedulerAwaits) WarnOfIgnoredTags(tags);
-        else if (!ReferenceEquals(tags, session.Profile?.Tags)) scheduler.Tell(new OrdersTaken(ledger.Term, self, lastOrders) { WantsHello = true });
+        if (!schedulerAwaitsRestart) WarnOfIgnoredTags(tags);
+        else if (!ReferenceEquals(tags, session.Profile?.Tags)) scheduler.Tell(new OrdersTaken(ledger.Term, self, lastBatchNumber) { WantsHello = true });
     }
 
     private void WarnOfIgnoredTags(ImmutableSortedDictionary<string, string>? tags)

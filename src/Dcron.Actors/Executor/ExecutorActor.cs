@@ -20,8 +20,8 @@ namespace Dcron.Actors.Executor;
 /// <summary>Runs attempts, at /user/executor on every executor node. It holds armed attempts until they are due, starts them by its own clock while it has an execution lease, and reports results until the scheduler and the history acknowledge them. It accepts orders only from the highest term seen. Instead of a journal it has a start ledger, from which the next process reports what had started before a crash.</summary>
 internal sealed partial class ExecutorActor : UntypedActor
 {
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan WarnAgainAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan LeaseWarningInterval = TimeSpan.FromSeconds(30);
 
     private readonly DcronSettings settings;
     private readonly RunnerSet runners;
@@ -35,7 +35,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     private readonly Orphans orphans;
     private readonly StartLedger starts;
     private readonly ExecutionLease lease;
-    private readonly PulsePace pulses;
+    private readonly LeaseRenewalPacer pulses;
     private readonly RoundTrips roundTrips;
     private readonly ExecutorReports reports;
     private readonly ExecutorMeters meters;
@@ -43,10 +43,10 @@ internal sealed partial class ExecutorActor : UntypedActor
     private readonly WakeTimer timer;
     private readonly ITimer everySecond;
     private IActorRef scheduler = ActorRefs.Nobody;
-    private long lastOrders;
-    private int beatWaits;
+    private long lastBatchNumber;
+    private int isTickQueued;
     private DateTimeOffset warnAgainAt;
-    private DateTimeOffset lookedAt;
+    private DateTimeOffset clockCheckedAt;
     private DateTimeOffset? missedSince;
 
     public ExecutorActor(
@@ -55,22 +55,22 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         (this.crontabs, meters) = (crontabs, crontabs?.Meters ?? new());
         (this.settings, this.self, this.peers, this.runners, this.clock, this.traces) = (settings, self, peers, runners, clock, traces);
-        lookedAt = lastStart = clock.Now();
+        clockCheckedAt = lastStart = clock.Now();
         var actor = Self;
         starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log, fallback: settings.Fallback);
         reports = new ExecutorReports(ledger, starts, runners.Shims, self, log);
         running = new RunningWork(
-            runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began)
+            runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.RecordProcess)
         {
             Outputs = crontabs?.Outputs ?? [],
             Lines = crontabs?.Lines,
         };
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
-        lease = new ExecutionLease(settings.Warrant, bootClock);
-        pulses = new PulsePace(peers.AreLinked ? PulsePace.SecondsFor(settings.Warrant) : 1);
+        lease = new ExecutionLease(settings.Lease, bootClock);
+        pulses = new LeaseRenewalPacer(peers.AreLinked ? LeaseRenewalPacer.GetIntervalSeconds(settings.Lease) : 1);
         roundTrips = new RoundTrips(bootClock);
         timer = WakeTimer.Punctual(clock, Self);
-        everySecond = clock.CreateTimer(_ => TellBeat(actor), null, TimeSpan.Zero, Second);
+        everySecond = clock.CreateTimer(_ => QueueTick(actor), null, TimeSpan.Zero, TickInterval);
     }
 
     protected override void PreStart()
@@ -86,8 +86,8 @@ internal sealed partial class ExecutorActor : UntypedActor
         timer.Dispose();
         everySecond.Dispose();
         if (crontabs is null) meters.Dispose();
-        Relayed?.Session = null;
-        running.CutOffAll(except: IsLeftToSuccessor);
+        RelayedCrontabs?.Session = null;
+        running.StopAllAsLost(except: IsLeftToSuccessor);
         foreach (var id in crontabs?.Running.Keys.Where(ledger.IsRunning) ?? []) ForgetRunningLine(id);
         orphans.Dispose();
         reports.FlushSettled();
@@ -102,15 +102,15 @@ internal sealed partial class ExecutorActor : UntypedActor
             case OrderBatch m: OnOrders(m); break;
             case WorkEnded m: OnEnded(m); break;
             case OrphanEnded m: OnOrphanEnded(m); break;
-            case Flush: SendOrGather(); break;
+            case Flush: SendOrDelayReports(); break;
             case Pulse m: OnPulse(m); break;
-            case Beat: OnBeat(); break;
+            case Tick: OnTick(); break;
             case AttemptsRecorded m when m.To == self: OnRecorded(m.Number); break;
             case Hello m: OnHello(m); break;
             case CrontabReport m: scheduler.Tell(m); break;
-            case CrontabOrders m when m.To == self && m.Term == ledger.Term: TellPlanner(m); break;
+            case CrontabOrders m when m.To == self && m.Term == ledger.Term: SendToPlanner(m); break;
             case StopWork m: OnStop(m); break;
-            case AskStopTime: TellStopTime(); break;
+            case AskStopTime: ReplyWithStopTime(); break;
             case EndAll: EndAllWork(); break;
             case KillAll: KillAllWork(); break;
             case AskAttempts m: Sender.Tell(ShowAttempts(m)); break;
@@ -123,7 +123,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         if (hello.To != self) return;
         var before = ledger.Term;
-        if (!ledger.Accept(hello.Term))
+        if (!ledger.TryAcceptTerm(hello.Term))
         {
             log.Warning("Rejected a scheduler with stale term {0}: this node has seen term {1}.", hello.Term, ledger.Term);
             return;
@@ -131,25 +131,25 @@ internal sealed partial class ExecutorActor : UntypedActor
 
         if (hello.Term > before) log.Info("Connected to the active scheduler (term {0}).", hello.Term);
         scheduler = Sender;
-        lastOrders = 0;
-        NoteScheduler(hello);
-        NoteSession(hello);
-        TellLedger(hello, before);
+        lastBatchNumber = 0;
+        CheckSchedulerSupportsAdoption(hello);
+        TrackSession(hello);
+        SendLedger(hello, before);
         ConnectPlanner(hello);
-        if (reports.StartOver(clock.Now())) Self.Tell(Flush.Instance);
-        SayIfNothingStarts(Sender);
+        if (reports.RequeueAll(clock.Now())) Self.Tell(Flush.Instance);
+        SendDrainNoticeIfNeeded(Sender);
     }
 
-    private void TellLedger(Hello hello, long before)
+    private void SendLedger(Hello hello, long previousTerm)
     {
         var parts = ledger.Entries().Chunk(MaxEntries).DefaultIfEmpty([]).ToList();
         foreach (var (part, entries) in parts.Index())
         {
-            Sender.Tell(new LedgerReport(hello.Term, self, before, [.. entries], hello.Session, part, More: part < parts.Count - 1)
+            Sender.Tell(new LedgerReport(hello.Term, self, previousTerm, [.. entries], hello.Session, part, More: part < parts.Count - 1)
             {
                 Predecessors = predecessors,
                 Profile = profile.Value,
-                ReturnGrace = settings.Adopts ? settings.ReturnGrace : TimeSpan.Zero,
+                ReturnGrace = settings.IsAdoptionEnabled ? settings.ReturnGrace : TimeSpan.Zero,
                 WatchesCrontabs = crontabs is not null,
             });
         }
@@ -159,7 +159,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         if (batch.To != self)
         {
-            NoteMisaddressed(batch);
+            LogMisaddressed(batch);
             return;
         }
 
@@ -170,62 +170,62 @@ internal sealed partial class ExecutorActor : UntypedActor
         }
 
         // Batches apply in sequence. A duplicate is only acknowledged, and the scheduler resends one that arrived early.
-        if (batch.Number == lastOrders + 1)
+        if (batch.Number == lastBatchNumber + 1)
         {
-            lastOrders = batch.Number;
-            foreach (var order in batch.Orders) Obey(order);
+            lastBatchNumber = batch.Number;
+            foreach (var order in batch.Orders) ExecuteOrder(order);
             if (batch.Number == 1) ConfirmAdoption();
             StartDue();
-            ReportDrained();
+            CheckDrainProgress();
         }
 
-        Sender.Tell(new OrdersTaken(batch.Term, self, lastOrders));
+        Sender.Tell(new OrdersTaken(batch.Term, self, lastBatchNumber));
     }
 
-    private void Obey(Order order)
+    private void ExecuteOrder(Order order)
     {
         switch (order)
         {
-            case Order.Arm x: if (ledger.Arm(x.Attempt)) NoteArmed(x.Attempt); break;
-            case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
-            case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
-            case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
-            case Order.SyncCrontabs: TellPlanner(order); break;
-            case Order.CutOff x: CutOffLate(x.Attempt); break;
+            case Order.Arm x: if (ledger.Arm(x.Attempt)) RecordArmed(x.Attempt); break;
+            case Order.Disarm x: QueueReport(ledger.Disarm(x.Attempt, x.Revocation)); break;
+            case Order.Acknowledge x: reports.HandleSchedulerAcknowledgement(x.Attempt); break;
+            case Order.Kill x: StopAttempt(x.Attempt, Outcome.Cancelled, x.Reason); break;
+            case Order.SyncCrontabs: SendToPlanner(order); break;
+            case Order.CutOff x: TerminateAfterLateReturn(x.Attempt); break;
             default: throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
         }
     }
 
     // Coalesces ticks, so that a busy executor gets one instead of one per missed second.
-    private void TellBeat(IActorRef actor)
+    private void QueueTick(IActorRef actor)
     {
-        if (Interlocked.Exchange(ref beatWaits, 1) == 0) actor.Tell(Beat.Instance, ActorRefs.NoSender);
+        if (Interlocked.Exchange(ref isTickQueued, 1) == 0) actor.Tell(Tick.Instance, ActorRefs.NoSender);
     }
 
-    private void OnBeat()
+    private void OnTick()
     {
-        Volatile.Write(ref beatWaits, 0);
-        LookAtClock();
+        Volatile.Write(ref isTickQueued, 0);
+        DetectClockGap();
         var now = clock.Now();
         ReviewSlots();
-        if (!peers.AreLocal) meters.Note(ledger.Armed, RunningOnNode, ledger.Term);
-        AskForWarrant(now);
+        if (!peers.AreLocal) meters.UpdateGauges(ledger.ArmedCount, RunningOnNode, ledger.Term);
+        RequestLease(now);
         AskForHelloIfRetagged();
-        WarnOfNoWarrant(now);
-        if (reports.Repeat(now)) Self.Tell(Flush.Instance);
+        WarnIfLeaseMissing(now);
+        if (reports.RequeueOverdue(now)) Self.Tell(Flush.Instance);
         reports.FlushSettled();
         if (missedSince is not null) StartDue();
-        SayIfNothingStarts(scheduler);
+        SendDrainNoticeIfNeeded(scheduler);
         SendHistory();
-        ReportDrained();
+        CheckDrainProgress();
     }
 
     /// <summary>Ledger entries per message, which must stay well below the remoting frame size.</summary>
     private const int MaxEntries = 5000;
 
-    private sealed class Beat : INotInfluenceReceiveTimeout
+    private sealed class Tick : INotInfluenceReceiveTimeout
     {
-        public static readonly Beat Instance = new();
+        public static readonly Tick Instance = new();
     }
 
     private sealed class Flush

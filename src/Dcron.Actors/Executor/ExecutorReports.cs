@@ -15,11 +15,11 @@ namespace Dcron.Actors.Executor;
 /// <summary>Sends an executor's reports to the scheduler and the history until each acknowledges them. A result is written to the start ledger before it is sent.</summary>
 internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts, Shims? shims, Incarnation self, ILoggingAdapter log)
 {
-    private const int Max = 500;
+    private const int MaxReportsPerMessage = 500;
 
     private readonly HistoryOutbox history = new();
-    private readonly List<Report> waiting = [];
-    private readonly ReportRetry repetition = new();
+    private readonly List<Report> pending = [];
+    private readonly ReportRetry retry = new();
 
     /// <summary>Whether a pending report answers an order, so that a user's command may be waiting for it.</summary>
     public bool HasAnswer { get; private set; }
@@ -27,20 +27,20 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     /// <summary>Queues a report. Returns true for the first pending one, in which case the caller must schedule <see cref="Send"/>.</summary>
     public bool Add(Report report)
     {
-        waiting.Add(report);
+        pending.Add(report);
         HasAnswer |= report is Report.Disarmed or Report.DisarmRefused;
-        return waiting.Count == 1;
+        return pending.Count == 1;
     }
 
     /// <summary>Records an attempt's result, whether or not it ran. The return value is as for <see cref="Add"/>.</summary>
-    public bool Conclude(ArmedAttempt attempt, AttemptResult result, string output, long cut)
+    public bool AddResult(ArmedAttempt attempt, AttemptResult result, string output, long cut)
     {
         ledger.Finish(attempt.Id, result);
-        if (result.StartedAt is not null) starts.Ended(attempt.Id, result);
+        if (result.StartedAt is not null) starts.RecordResult(attempt.Id, result);
         foreach (var id in history.Add(new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, output, cut, attempt.History) { ToStartAt = attempt.ToStartAt, PlannedAt = attempt.PlannedAt, Request = attempt.Request }))
         {
             log.Error("The history has been unavailable for too long: attempt {0} will not be recorded.", id);
-            if (ledger.AcknowledgedByHistory(id)) Settle(id);
+            if (ledger.RecordHistoryAck(id)) Settle(id);
         }
 
         return Add(new Report.Finished(attempt.Id, result));
@@ -49,47 +49,47 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     public void Send(IActorRef scheduler)
     {
         starts.Flush();
-        var parts = ForwardingRef.IsRemote(scheduler) ? MessageBudget.Split(waiting, Max, MessageSize.Of) : waiting.InParts(Max);
+        var parts = ForwardingRef.IsRemote(scheduler) ? MessageBudget.Split(pending, MaxReportsPerMessage, MessageSize.Of) : pending.InBatches(MaxReportsPerMessage);
         foreach (var part in parts) scheduler.Tell(new ReportBatch(ledger.Term, self, part));
-        waiting.Clear();
+        pending.Clear();
         HasAnswer = false;
     }
 
     /// <summary>Queues all unacknowledged results for a new scheduler session. The return value is as for <see cref="Add"/>.</summary>
-    public bool StartOver(DateTimeOffset now)
+    public bool RequeueAll(DateTimeOffset now)
     {
-        waiting.Clear();
-        repetition.Restart(now);
+        pending.Clear();
+        retry.Restart(now);
         return AddUnacknowledged(DateTimeOffset.MaxValue);
     }
 
     /// <summary>Requeues results whose acknowledgement is overdue. The return value is as for <see cref="Add"/>.</summary>
-    public bool Repeat(DateTimeOffset now)
+    public bool RequeueOverdue(DateTimeOffset now)
     {
-        if (repetition.EndedBefore(now) is not { } endedBefore) return false;
+        if (retry.GetResendCutoff(now) is not { } endedBefore) return false;
         var any = AddUnacknowledged(endedBefore);
-        repetition.Done(any, now);
+        retry.ScheduleNext(any, now);
         return any;
     }
 
-    public void Acknowledged(AttemptId id)
+    public void HandleSchedulerAcknowledgement(AttemptId id)
     {
-        if (ledger.AcknowledgedByScheduler(id)) Settle(id);
+        if (ledger.RecordSchedulerAck(id)) Settle(id);
     }
 
     /// <summary>Returns false if the batch was already acknowledged.</summary>
-    public bool Recorded(long number)
+    public bool HandleHistoryAcknowledgement(long number)
     {
         if (history.Acknowledge(number) is not { } batch) return false;
         foreach (var record in batch.Attempts)
-            if (ledger.AcknowledgedByHistory(record.Id)) Settle(record.Id);
+            if (ledger.RecordHistoryAck(record.Id)) Settle(record.Id);
         return true;
     }
 
     public void SendHistory(IReadOnlyList<ICanTell> targets, DateTimeOffset now, IActorRef sender)
     {
         if (targets.Count == 0) return;
-        foreach (var send in history.Due(now))
+        foreach (var send in history.TakeDue(now))
             targets[send.Target % targets.Count].Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), sender);
     }
 
@@ -102,14 +102,14 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
 
     private void Settle(AttemptId id)
     {
-        starts.Settled(id);
+        starts.RecordSettled(id);
         shims?.Settle(id);
     }
 
     private bool AddUnacknowledged(DateTimeOffset endedBefore)
     {
-        var unacknowledged = ledger.Unacknowledged(endedBefore);
-        waiting.AddRange(unacknowledged);
+        var unacknowledged = ledger.GetUnacknowledged(endedBefore);
+        pending.AddRange(unacknowledged);
         return unacknowledged.Count > 0;
     }
 }

@@ -13,19 +13,19 @@ internal sealed class LiveOutputActor : UntypedActor
     public const string Name = ClusterPeers.OutputName;
 
     /// <summary>The long-poll timeout, after which a reader gets a possibly empty response.</summary>
-    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan LongPollTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Bytes in one part, which must stay well below the frame size of remoting.</summary>
     private const int MaxBytes = 64 * 1024;
 
     // Polling coalesces small writes, because each response is a message.
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan ReaderIsGoneAfter = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReaderIdleTimeout = TimeSpan.FromSeconds(30);
 
     private readonly ConcurrentDictionary<AttemptId, OutputBuffer> running;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
-    private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> read = [];
+    private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> retainedBuffers = [];
     private readonly List<Reader> waiting = [];
 
     /// <param name="running">The output buffers of the running attempts.</param>
@@ -41,25 +41,25 @@ internal sealed class LiveOutputActor : UntypedActor
     {
         switch (message)
         {
-            case AskOutput m: Answer(m); break;
-            case Wake: Look(); break;
+            case AskOutput m: HandleRequest(m); break;
+            case Wake: PollWaitingReaders(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Answer(AskOutput asked)
+    private void HandleRequest(AskOutput asked)
     {
         var now = clock.GetUtcNow();
         var isRunning = running.TryGetValue(asked.Attempt, out var output);
-        if (isRunning) read[asked.Attempt] = (output!, now);
+        if (isRunning) retainedBuffers[asked.Attempt] = (output!, now);
         // An ended attempt's buffer is only for readers that have begun. Others use the history, where the output may have been deleted.
         var answer = isRunning || asked.Offset > 0 ? Read(asked) : OutputRead.Nothing;
-        if (asked.Wait && answer is { Here: true, Ended: false, Part: null }) waiting.Add(new Reader(asked, Sender, now + LongestWait));
+        if (asked.Wait && answer is { Here: true, Ended: false, Part: null }) waiting.Add(new Reader(asked, Sender, now + LongPollTimeout));
         else Sender.Tell(answer);
         SetTimer(now);
     }
 
-    private void Look()
+    private void PollWaitingReaders()
     {
         var now = clock.GetUtcNow();
         waiting.RemoveAll(reader =>
@@ -69,14 +69,14 @@ internal sealed class LiveOutputActor : UntypedActor
             reader.Asker.Tell(answer);
             return true;
         });
-        foreach (var (attempt, (_, askedAt)) in read)
-            if (now - askedAt >= ReaderIsGoneAfter) read.Remove(attempt);
+        foreach (var (attempt, (_, askedAt)) in retainedBuffers)
+            if (now - askedAt >= ReaderIdleTimeout) retainedBuffers.Remove(attempt);
         SetTimer(now);
     }
 
     private OutputRead Read(AskOutput asked)
     {
-        if (!read.TryGetValue(asked.Attempt, out var known)) return OutputRead.Nothing;
+        if (!retainedBuffers.TryGetValue(asked.Attempt, out var known)) return OutputRead.Nothing;
         // Check before reading, because nothing is written after the attempt ends.
         var ended = !running.ContainsKey(asked.Attempt);
         var part = known.Output.Read(asked.Offset, MaxBytes, ended);
@@ -87,9 +87,9 @@ internal sealed class LiveOutputActor : UntypedActor
     private void SetTimer(DateTimeOffset now)
     {
         DateTimeOffset? wakeAt = null;
-        if (waiting.Count > 0) wakeAt = now + LookEvery;
-        else if (read.Count > 0) wakeAt = now + ReaderIsGoneAfter;
-        timer.At(wakeAt);
+        if (waiting.Count > 0) wakeAt = now + PollInterval;
+        else if (retainedBuffers.Count > 0) wakeAt = now + ReaderIdleTimeout;
+        timer.WakeAt(wakeAt);
     }
 
     private sealed record Reader(AskOutput Asked, IActorRef Asker, DateTimeOffset Until);

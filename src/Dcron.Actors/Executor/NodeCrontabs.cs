@@ -24,8 +24,8 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
     /// <summary>The first problem of a <c>dcrond --crontab</c> file without any valid line. Null if it has a valid line or is empty.</summary>
     public string? WhyNoLineRuns => Settings.File is not null && Scan is { Lines: [], Problems: [var first, ..] } ? first : null;
 
-    /// <inheritdoc cref="WatchedCrontabs.Misnamed"/>
-    public ImmutableArray<string> Misnamed => Scan?.Misnamed ?? [];
+    /// <inheritdoc cref="WatchedCrontabs.MisnamedFiles"/>
+    public ImmutableArray<string> Misnamed => Scan?.MisnamedFiles ?? [];
 
     internal LineLog Lines { get; } = new(log ?? NullLogger.Instance);
 
@@ -75,13 +75,13 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
         var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest) whySkipped = StoredReason.Declined(node);
         else if (duplicate is not null) whySkipped = StoredReason.Duplicate(duplicate.Of);
-        else if (RunningUnderEarlierName(attempt) is { } earlier) whySkipped = StoredReason.Overlap(earlier);
+        else if (FindRunUnderEarlierName(attempt) is { } earlier) whySkipped = StoredReason.Overlap(earlier);
         else whySkipped = "";
         return whySkipped.Length == 0 ? line : null;
     }
 
     // The overlap policy knows only the attempts of one job, and a renamed line is another job.
-    private ExecutionId? RunningUnderEarlierName(ArmedAttempt attempt) => attempt.Overlap == OverlapPolicy.Allow ? null
+    private ExecutionId? FindRunUnderEarlierName(ArmedAttempt attempt) => attempt.Overlap == OverlapPolicy.Allow ? null
         : Running.Where(run => run.Value == attempt.LineDigest && !lines.ContainsKey(run.Key.Execution.Job))
             .Select(run => (ExecutionId?)run.Key.Execution).FirstOrDefault();
 }

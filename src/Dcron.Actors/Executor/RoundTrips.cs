@@ -7,14 +7,14 @@ namespace Dcron.Actors.Executor;
 internal sealed class RoundTrips(IBootClock clock)
 {
     // The receiver uses the last five heartbeats, one per second, so older samples are irrelevant.
-    private const long CountsFor = 4_500;
+    private const long SampleLifetimeMs = 4_500;
 
     private readonly Dictionary<Address, Queue<(long Asked, long Took)>> measured = [];
 
-    public void Note(Address from, long asked)
+    public void Record(Address from, long asked)
     {
         var took = clock.Milliseconds - asked;
-        if (took is < 0 or >= CountsFor) return;
+        if (took is < 0 or >= SampleLifetimeMs) return;
         if (!measured.TryGetValue(from, out var last)) measured[from] = last = new Queue<(long, long)>();
         DropOld(last);
         // Both readings are rounded down.
@@ -33,6 +33,6 @@ internal sealed class RoundTrips(IBootClock clock)
 
     private void DropOld(Queue<(long Asked, long Took)> last)
     {
-        while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= CountsFor) last.Dequeue();
+        while (last.TryPeek(out var oldest) && clock.Milliseconds - oldest.Asked >= SampleLifetimeMs) last.Dequeue();
     }
 }

@@ -11,7 +11,7 @@ public static class RunnerSettings
     private const string TrustFolder = "trust", OwnCertificate = "dcron.trust.certificate";
 
     // Not the whole data directory, because under systemd jobs start in it.
-    private static readonly string[] WithKeys = [TrustFolder, "keys", "store", "node.conf"];
+    private static readonly string[] PathsWithKeys = [TrustFolder, "keys", "store", "node.conf"];
 
     // Closing a second descriptor of a database would also release SQLite's locks on it.
     private static readonly string[] Databases = ["journal.db", "journal.db-wal", "journal.db-shm", "history.db", "history.db-wal", "history.db-shm"];
@@ -37,8 +37,8 @@ public static class RunnerSettings
         var limits = own.GetConfig("limits");
         return new RunnerOptions
         {
-            Allow = Entries(own, "allow").ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
-            AllowByLabel = [.. Entries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ListsIn(label.Value)))],
+            Allow = GetEntries(own, "allow").ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
+            AllowByLabel = [.. GetEntries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ReadLists(label.Value)))],
             ProtectedPaths = [.. ProtectedPaths(config, data)],
             PrivateOutputFiles = own.GetBoolean("private-output-files"),
             CompleteOutputFiles = own.GetBoolean("complete-output-files"),
@@ -46,17 +46,17 @@ public static class RunnerSettings
             InheritEnvironment = [.. own.GetStringList("inherit-environment")],
             CredentialVariables = [.. CredentialVariables(config)],
             SecretsFolder = Path.Combine(data, own.GetString("secrets-dir")),
-            SecretRules = [.. Entries(own, "secrets").Select(rule => (rule.Key, rule.Value.GetStringList().ToArray()))],
+            SecretRules = [.. GetEntries(own, "secrets").Select(rule => (rule.Key, rule.Value.GetStringList().ToArray()))],
             SecretsRequireRule = own.GetBoolean("secrets-require-rule"),
             Limits = new(limits.GetByteSize("memory") ?? 0, limits.GetInt("cpu-percent"), limits.GetTimeSpan("cpu-time"), limits.GetInt("processes")),
             Cgroup = limits.GetString("cgroup"),
         };
     }
 
-    private static IEnumerable<KeyValuePair<string, HoconValue>> Entries(Config config, string path) =>
+    private static IEnumerable<KeyValuePair<string, HoconValue>> GetEntries(Config config, string path) =>
         config.GetConfig(path) is { IsEmpty: false } section ? section.AsEnumerable() : [];
 
-    private static IReadOnlyDictionary<string, string[]> ListsIn(HoconValue section) =>
+    private static IReadOnlyDictionary<string, string[]> ReadLists(HoconValue section) =>
         section.GetObject()?.Items.ToDictionary(list => list.Key, list => list.Value.GetStringList().ToArray()) ?? [];
 
     private static IEnumerable<string> ProtectedPaths(Config config, string data)
@@ -64,7 +64,7 @@ public static class RunnerSettings
         var hasKeys = config.GetString(OwnCertificate, "").Length > 0 || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
         var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
         string[] channelKeys = config.GetString("dcron.alerts.key-dir", "") is { Length: > 0 } keyDir ? [keyDir] : [];
-        return (hasKeys ? WithKeys : []).Concat(Databases).Concat(channelKeys).Select(name => Path.Combine(data, name)).Concat(named);
+        return (hasKeys ? PathsWithKeys : []).Concat(Databases).Concat(channelKeys).Select(name => Path.Combine(data, name)).Concat(named);
     }
 
     private static List<string> CredentialVariables(Config config)

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Executor;
 internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
     Action<WorkEnded> ended, Action<AttemptId, int> began)
 {
-    private const int MaxPast = 1000;
+    private const int MaxStaleDeadlines = 1000;
 
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
@@ -52,22 +52,22 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         // A no-op ends immediately, so it needs no tracking and cannot be stopped.
         if (attempt.Work is not NoopWork)
         {
-            Begin(attempt, handover, cron, runners.RunAsync);
+            Launch(attempt, handover, cron, runners.RunAsync);
             return null;
         }
 
         var begun = runners.RunAsync(new Run(attempt, settings.NodeName, NoOutput, clock), CancellationToken.None);
         if (begun is { IsCompletedSuccessfully: true } && begun.Result is var end)
             return new WorkEnded(attempt, end.Outcome, end.ExitCode, end.Reason, clock.Now(), NoOutput);
-        Begin(attempt, handover: null, cron: null, (_, _) => begun);
+        Launch(attempt, handover: null, cron: null, (_, _) => begun);
         return null;
     }
 
     /// <summary>Takes over a command that an earlier process started. Its shim keeps enforcing the timeout.</summary>
     public void Adopt(ArmedAttempt attempt, ShimCommand command) =>
-        Follow(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) => new(command.WaitAsync(run, stop)));
+        RunInBackground(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) => new(command.WaitAsync(run, stop)));
 
-    private void Begin(ArmedAttempt attempt, Handover? handover, CronLaunch? cron, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
+    private void Launch(ArmedAttempt attempt, Handover? handover, CronLaunch? cron, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
         var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => began(attempt.Id, pid))
         {
@@ -76,10 +76,10 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
             Cron = cron,
         };
         if (attempt.Timeout is { } timeout) deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency));
-        Follow(run, perform);
+        RunInBackground(run, perform);
     }
 
-    private void Follow(Run run, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
+    private void RunInBackground(Run run, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
         var stop = new AttemptStop();
         running.Add(run.Attempt.Id, stop);
@@ -91,7 +91,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         {
             ResourceUsage? usage = null;
             var logging = Lines?.Begin(run);
-            var end = stop.Explain(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, Used = used => usage = used }, stop.Requested));
+            var end = stop.ApplyStopReason(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, OnResourceUsage = used => usage = used }, stop.Requested));
             var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output)
             {
                 Usage = usage,
@@ -115,10 +115,10 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     }
 
     /// <summary>Stops the running attempts as lost, because the node is shutting down.</summary>
-    public void CutOffAll(Func<AttemptId, bool> except)
+    public void StopAllAsLost(Func<AttemptId, bool> except)
     {
         foreach (var (id, work) in running)
-            if (!except(id)) work.Request(Outcome.Lost, CutOff.Reason(settings.NodeName));
+            if (!except(id)) work.Request(Outcome.Lost, CutOff.FormatReason(settings.NodeName));
     }
 
     /// <summary>Kills the running attempts immediately, and cancels their output copies.</summary>
@@ -132,11 +132,11 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     {
         Outputs.TryRemove(id, out _);
         running.Remove(id);
-        if (deadlines.Count > MaxPast && deadlines.Count > 4 * running.Count) ForgetPastDeadlines();
+        if (deadlines.Count > MaxStaleDeadlines && deadlines.Count > 4 * running.Count) PruneDeadlines();
     }
 
     // Otherwise an attempt with a one-day timeout that ends in a second would stay queued for a day.
-    private void ForgetPastDeadlines()
+    private void PruneDeadlines()
     {
         var live = deadlines.UnorderedItems.Where(d => running.ContainsKey(d.Element)).ToList();
         deadlines.Clear();

@@ -6,9 +6,9 @@ internal sealed class StopWork
     public static readonly StopWork Instance = new();
 
     /// <summary>For a downed node, whose results will not be acknowledged. Its next process reports them from the start ledger.</summary>
-    public static readonly StopWork Unheard = new();
+    public static readonly StopWork AfterDowning = new();
 
-    /// <summary>For an immediate restart. Adoptable commands keep running, as they do after <see cref="Unheard"/>.</summary>
+    /// <summary>For an immediate restart. Adoptable commands keep running, as they do after <see cref="AfterDowning"/>.</summary>
     public static readonly StopWork ForRestart = new();
 }
 

@@ -40,7 +40,7 @@ internal sealed class StallMonitor : UntypedActor
     public static SchedulerFeature Feature { get; } =
         new("stalls", term => Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock)));
 
-    protected override void PreStart() => timer.At(clock.Now() + times.Interval);
+    protected override void PreStart() => timer.WakeAt(clock.Now() + times.SampleInterval);
 
     protected override void PostStop()
     {
@@ -53,10 +53,10 @@ internal sealed class StallMonitor : UntypedActor
         switch (message)
         {
             case Wake: OnWake(); break;
-            case Sampled { Sample: { } sample } m: detector.Note(m.Partition, sample); break;
+            case Sampled { Sample: { } sample } m: detector.RecordSample(m.Partition, sample); break;
             case Sampled: break;
-            case NodesShown m: detector.Note(m.Nodes); break;
-            case Probed m: detector.Note(m.Node, m.Probe); break;
+            case NodesShown m: detector.RecordNodes(m.Nodes); break;
+            case Probed m: detector.RecordProbe(m.Node, m.Probe); break;
             default: Unhandled(message); break;
         }
     }
@@ -64,10 +64,10 @@ internal sealed class StallMonitor : UntypedActor
     private void OnWake()
     {
         var now = clock.Now();
-        timer.At(now + times.Interval);
+        timer.WakeAt(now + times.SampleInterval);
         var report = detector.Evaluate(now);
-        Log(report);
-        meters.Note(report.Stalls);
+        LogChanges(report);
+        meters.UpdateGauges(report.Stalls);
         Context.Parent.Tell(new StatusPart(Feature.Name, status => status with { Stalls = [.. report.Stalls.Take(MaxStallsShown)] }));
         Context.Parent.Tell(new StallsEvaluated(report));
 
@@ -83,16 +83,16 @@ internal sealed class StallMonitor : UntypedActor
     {
         if (peers.Executor(node) is not { } executor)
         {
-            detector.Note(node, new ExecutorProbe(now, null));
+            detector.RecordProbe(node, new ExecutorProbe(now, null));
             return;
         }
 
-        var timeout = times.Interval > MinProbeTimeout ? times.Interval : MinProbeTimeout;
+        var timeout = times.SampleInterval > MinProbeTimeout ? times.SampleInterval : MinProbeTimeout;
         _ = executor.Ask<NodeAttempts>(new AskAttempts(0), timeout, CancellationToken.None).PipeTo(
             Self, Self, success: answer => new Probed(node, new ExecutorProbe(now, answer)), failure: _ => new Probed(node, new ExecutorProbe(now, null)));
     }
 
-    private void Log(StallReport report)
+    private void LogChanges(StallReport report)
     {
         foreach (var stall in report.Stalls.Where(stall => loggedCauses.GetValueOrDefault(stall.Node) != stall.Cause))
             log.Warning("{0}. {1}", stall.Summary, stall.Remedy);

@@ -19,23 +19,23 @@ internal static class BatchBisector
         }
         catch (RecordRefusedException e)
         {
-            if (attempts.Count + skips.Count > 1) return await HalvesAsync(store, attempts, skips, cancel);
-            return [attempts.Count == 1 ? await WithoutOutputAsync(store, attempts[0], e.Message, cancel)
+            if (attempts.Count + skips.Count > 1) return await WriteHalvesAsync(store, attempts, skips, cancel);
+            return [attempts.Count == 1 ? await WriteWithoutOutputAsync(store, attempts[0], e.Message, cancel)
                 : $"The skip of {skips[0].Job} through {skips[0].Through:u} was not recorded in the history. {e.Message}"];
         }
     }
 
-    private static async Task<IReadOnlyList<string>> HalvesAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
+    private static async Task<IReadOnlyList<string>> WriteHalvesAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
     {
-        var (some, few) = ((attempts.Count + 1) / 2, skips.Count / 2);
+        var (attemptSplit, skipSplit) = ((attempts.Count + 1) / 2, skips.Count / 2);
         return
         [
-            .. await WriteAsync(store, [.. attempts.Take(some)], [.. skips.Take(few)], cancel),
-            .. await WriteAsync(store, [.. attempts.Skip(some)], [.. skips.Skip(few)], cancel),
+            .. await WriteAsync(store, [.. attempts.Take(attemptSplit)], [.. skips.Take(skipSplit)], cancel),
+            .. await WriteAsync(store, [.. attempts.Skip(attemptSplit)], [.. skips.Skip(skipSplit)], cancel),
         ];
     }
 
-    private static async Task<string> WithoutOutputAsync(IExecutionStore store, AttemptRecord refused, string why, CancellationToken cancel)
+    private static async Task<string> WriteWithoutOutputAsync(IExecutionStore store, AttemptRecord refused, string why, CancellationToken cancel)
     {
         var bare = refused with
         {

@@ -20,13 +20,13 @@ internal sealed class CleanupFailures
         : "";
 
     /// <param name="jobs">The jobs that were being trimmed. The failure lasts until all of them have been.</param>
-    public void Failed(CleanupTask task, string reason, DateTimeOffset now, IEnumerable<JobId> jobs)
+    public void RecordFailure(CleanupTask task, string reason, DateTimeOffset now, IEnumerable<JobId> jobs)
     {
         failing[task] = (failing.TryGetValue(task, out var earlier) ? earlier.Since : now, reason);
         untrimmed.UnionWith(jobs);
     }
 
-    public void Succeeded(CleanupTask task, IEnumerable<JobId> jobs)
+    public void RecordSuccess(CleanupTask task, IEnumerable<JobId> jobs)
     {
         untrimmed.ExceptWith(jobs);
         if (task != CleanupTask.TrimJobs || untrimmed.Count == 0) failing.Remove(task);

@@ -6,12 +6,12 @@ namespace Dcron.Actors.History;
 /// <summary>Pending requests to delete a job's entire history, processed one job at a time in request order.</summary>
 internal sealed class Deletions
 {
-    public static readonly HistoryPolicy Nothing = new(0, null);
+    public static readonly HistoryPolicy KeepNothing = new(0, null);
 
     private readonly List<JobId> jobs = [];
     private readonly Dictionary<JobId, List<IActorRef>> askers = [];
 
-    public bool Any => jobs.Count > 0;
+    public bool HasPending => jobs.Count > 0;
 
     public JobId Next => jobs[0];
 
@@ -27,7 +27,7 @@ internal sealed class Deletions
     }
 
     /// <summary>Sends the result of a job's deletion to all its requesters.</summary>
-    public void Answer(JobId job, object answer)
+    public void Complete(JobId job, object answer)
     {
         jobs.Remove(job);
         if (!askers.Remove(job, out var waiting)) return;

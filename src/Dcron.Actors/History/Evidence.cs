@@ -6,10 +6,10 @@ namespace Dcron.Actors.History;
 public static class Evidence
 {
     /// <summary>Scores a record. The higher score wins, and the later record wins a tie. An observed result beats an inferred one (Lost), then a known start time beats none, then output beats none. Deleted output beats output, so that a resent record cannot restore it.</summary>
-    public static int Of(AttemptRecord record) => Of(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
+    public static int Score(AttemptRecord record) => Score(record.Result) + record.Output switch { "" => 0, OutputNotes.Deleted => 2, _ => 1 };
 
     /// <summary>Scores a result without its output.</summary>
-    public static int Of(AttemptResult result)
+    public static int Score(AttemptResult result)
     {
         var observed = result.Outcome == Outcome.Lost ? 0 : 4;
         var hasStart = result.StartedAt is null ? 0 : 2;
@@ -17,5 +17,5 @@ public static class Evidence
     }
 
     /// <summary>Chooses which of two records of the same attempt to keep.</summary>
-    public static AttemptRecord Better(AttemptRecord earlier, AttemptRecord later) => Of(later) >= Of(earlier) ? later : earlier;
+    public static AttemptRecord ChooseBetter(AttemptRecord earlier, AttemptRecord later) => Score(later) >= Score(earlier) ? later : earlier;
 }

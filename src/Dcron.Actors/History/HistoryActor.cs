@@ -19,14 +19,14 @@ public sealed class HistoryActor : UntypedActor
     private const int RowsPerStep = 2_000;
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan EvictionReportedFor = TimeSpan.FromDays(1);
-    private static readonly TimeSpan FirstDelay = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan InitialBackoff = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(30);
 
     private readonly IExecutionStore store;
     private readonly TimeProvider clock;
     private readonly TimeSpan maxAge;
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly CancellationTokenSource life = new();
+    private readonly CancellationTokenSource shutdown = new();
     private readonly CancellationToken stopping;
     private readonly WriteQueue queue = new(maxBytes: 64L * 1024 * 1024);
     private readonly TrimPlan trims = new();
@@ -34,20 +34,20 @@ public sealed class HistoryActor : UntypedActor
     private readonly Queue<(DeleteOutput Asked, IActorRef Asker)> outputDeletions = [];
     private readonly CleanupFailures cleanup = new();
     private readonly BatchCoalescer coalescer = new();
-    private readonly ITimer minutes;
-    private readonly ITimer retry;
+    private readonly ITimer minuteTimer;
+    private readonly ITimer retryTimer;
 
     private Task opening = Task.CompletedTask;
     private bool isOpen;
     private bool isBusy;
     private bool isBackingOff;
     private bool isTrimming;
-    private bool isUntidy = true;
-    private bool hasOlder;
-    private long refused;
+    private bool needsMaintenance = true;
+    private bool mayHaveExpiredRows;
+    private long rejectedBatches;
     private HistoryEviction? loggedEviction;
-    private (long Count, string Latest) unwritten = (0, "");
-    private TimeSpan delay = FirstDelay;
+    private (long Count, string Latest) rejectedRecords = (0, "");
+    private TimeSpan backoff = InitialBackoff;
     private (string Reason, DateTimeOffset Since, int Times)? failure;
     private List<WriteQueue.Batch> writing = [];
 
@@ -55,67 +55,67 @@ public sealed class HistoryActor : UntypedActor
     public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge)
     {
         (this.store, this.clock, this.maxAge) = (store, clock, maxAge);
-        stopping = life.Token;
+        stopping = shutdown.Token;
         var self = Self;
-        minutes = clock.CreateTimer(_ => self.Tell(MinutePassed.Instance), null, Minute, Minute);
-        retry = clock.CreateTimer(_ => self.Tell(RetryDue.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        minuteTimer = clock.CreateTimer(_ => self.Tell(MinutePassed.Instance), null, Minute, Minute);
+        retryTimer = clock.CreateTimer(_ => self.Tell(RetryDue.Instance), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
 
-    protected override void PreStart() => Work();
+    protected override void PreStart() => StartNextOperation();
 
     protected override void PostStop()
     {
-        minutes.Dispose();
-        retry.Dispose();
-        life.Cancel();
-        life.Dispose();
+        minuteTimer.Dispose();
+        retryTimer.Dispose();
+        shutdown.Cancel();
+        shutdown.Dispose();
     }
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case RecordAttempts m: Take(m.Number, new AttemptsRecorded(m.From, m.Number), m.Records, []); break;
-            case RecordFromScheduler m: Take(m.Number, new SchedulerRecorded(m.Number), m.Attempts, m.Skips); break;
-            case ListExecutions m: Read(async () => HistoryReplies.Of(await store.ListAsync(m.Job, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping), id => ExecutionCursor.Behind(id).ToString())); break;
-            case SearchExecutions m: Read(async () => HistoryReplies.Of(await store.SearchAsync(m.Query, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping), id => id.ToString())); break;
+            case RecordAttempts m: EnqueueBatch(m.Number, new AttemptsRecorded(m.From, m.Number), m.Records, []); break;
+            case RecordFromScheduler m: EnqueueBatch(m.Number, new SchedulerRecorded(m.Number), m.Attempts, m.Skips); break;
+            case ListExecutions m: Read(async () => HistoryReplies.ForPage(await store.ListAsync(m.Job, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping), id => ExecutionCursor.After(id).ToString())); break;
+            case SearchExecutions m: Read(async () => HistoryReplies.ForPage(await store.SearchAsync(m.Query, m.Cursor, Math.Clamp(m.Limit, 1, MaxPage), stopping), id => id.ToString())); break;
             case ReadChart m: Read(async () => new ChartRead(await store.ChartAsync(m, stopping))); break;
-            case FindExecution m: Read(async () => HistoryReplies.Of(await store.FindAsync(m.Id, stopping))); break;
-            case ReadRange m: Read(async () => HistoryReplies.Of(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))); break;
+            case FindExecution m: Read(async () => HistoryReplies.ForExecution(await store.FindAsync(m.Id, stopping))); break;
+            case ReadRange m: Read(async () => HistoryReplies.ForRange(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))); break;
             case ReadSummary m when ForwardingRef.IsRemote(Sender) is var isRemote:
-                Read(async () => HistoryReplies.Of(m, await store.SummarizeAsync(m.After, m.Through, stopping), isRemote));
+                Read(async () => HistoryReplies.ForSummaries(m, await store.SummarizeAsync(m.After, m.Through, stopping), isRemote));
                 break;
-            case DeleteHistory m: deletions.Add(m.Job, Sender); Work(); break;
-            case DeleteOutput m: outputDeletions.Enqueue((m, Sender)); Work(); break;
-            case TrimJobs m: trims.Review(m.Jobs); break;
-            case AskHistoryHealth: Sender.Tell(Health()); break;
-            case Done m when ReferenceEquals(m.By, this): Finish(m); break;
-            case Done: break; // From an instance before a restart. Its batches will be resent.
-            case RetryDue: isBackingOff = false; Work(); break;
-            case MinutePassed: EachMinute(); break;
+            case DeleteHistory m: deletions.Add(m.Job, Sender); StartNextOperation(); break;
+            case DeleteOutput m: outputDeletions.Enqueue((m, Sender)); StartNextOperation(); break;
+            case TrimJobs m: trims.RequestTrim(m.Jobs); break;
+            case AskHistoryHealth: Sender.Tell(GetHealth()); break;
+            case OperationDone m when ReferenceEquals(m.Owner, this): HandleOperationDone(m); break;
+            case OperationDone: break; // From an instance before a restart. Its batches will be resent.
+            case RetryDue: isBackingOff = false; StartNextOperation(); break;
+            case MinutePassed: OnMinutePassed(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private HistoryHealth Health() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
+    private HistoryHealth GetHealth() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
     {
-        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true, LowSpace = store.LowSpace, CleanupFailure = cleanup.Warning,
+        Refused = rejectedRecords.Count, LatestRefusal = rejectedRecords.Latest, ReadsPacks = true, LowSpace = store.LowSpaceWarning, CleanupFailure = cleanup.Warning,
         Summarizes = true,
         Eviction = store.LastEviction is { } last && clock.GetUtcNow() - last.At < EvictionReportedFor ? last.Warning : "",
     };
 
-    private void Finish(Done done)
+    private void HandleOperationDone(OperationDone done)
     {
         if (done.WasTrimming) isTrimming = false;
         else isBusy = false;
         done.Then();
-        Work();
+        StartNextOperation();
     }
 
-    private void Take(long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
+    private void EnqueueBatch(long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
     {
-        if (!queue.Offer(Sender, number, ack, attempts, skips)) refused++;
-        else Work();
+        if (!queue.TryEnqueue(Sender, number, ack, attempts, skips)) rejectedBatches++;
+        else StartNextOperation();
     }
 
     // Reads do not wait for writes. While the store is being opened they wait for that, and fail with it.
@@ -126,79 +126,79 @@ public sealed class HistoryActor : UntypedActor
         {
             await opened;
             return await read();
-        }, stopping).PipeTo(Sender, Self, failure: e => new HistoryFailed(Innermost(e)));
+        }, stopping).PipeTo(Sender, Self, failure: e => new HistoryFailed(GetInnermostMessage(e)));
     }
 
     /// <summary>Starts the next store operation, if idle: open, write or trim. Trimming starts between writes and never blocks them.</summary>
-    private void Work()
+    private void StartNextOperation()
     {
         if (isBusy || isBackingOff) return;
-        if (isOpen && !isTrimming && writing.Count == 0 && (deletions.Any || isUntidy || hasOlder || trims.HasTurns)) Trim();
+        if (isOpen && !isTrimming && writing.Count == 0 && (deletions.HasPending || needsMaintenance || mayHaveExpiredRows || trims.HasQueuedJobs)) Trim();
         if (!isOpen) Open();
         else if (writing.Count == 0 && outputDeletions.TryDequeue(out var next)) DeleteOutput(next.Asked, next.Asker);
         else if (writing.Count > 0 || !queue.IsEmpty) Write();
     }
 
-    private void DeleteOutput(DeleteOutput asked, IActorRef asker) => Start(
+    private void DeleteOutput(DeleteOutput asked, IActorRef asker) => TrackOperation(
         Task.Run(() => OutputDeletion.StepAsync(store, asked, stopping), stopping), done => asker.Tell(done), why => asker.Tell(new HistoryFailed(why)));
 
     private void Open()
     {
-        var task = Run(store.InitializeAsync);
+        var task = RunInBackground(store.InitializeAsync);
         opening = task;
-        Start(task, _ => Opened(), Failed);
+        TrackOperation(task, _ => OnOpened(), OnFailed);
     }
 
-    private void Opened()
+    private void OnOpened()
     {
         isOpen = true;
-        if (writing.Count == 0) Recovered();
+        if (writing.Count == 0) ClearFailure();
     }
 
     private void Write()
     {
-        if (writing.Count == 0) writing = queue.Take();
+        if (writing.Count == 0) writing = queue.DequeueForWrite();
         var (batches, began) = (writing, clock.GetTimestamp());
-        Start(Task.Run(async () =>
+        TrackOperation(Task.Run(async () =>
         {
-            var refusals = await BatchBisector.WriteAsync(store, coalescer.AttemptsOf(batches), BatchCoalescer.SkipsOf(batches), stopping);
-            JournalMeters.Recorded(clock.GetElapsedTime(began));
+            var refusals = await BatchBisector.WriteAsync(store, coalescer.MergeAttempts(batches), BatchCoalescer.MergeSkips(batches), stopping);
+            JournalMeters.RecordHistoryWrite(clock.GetElapsedTime(began));
             return refusals;
-        }, stopping), Written, Failed);
+        }, stopping), OnWritten, OnFailed);
     }
 
-    private void Written(IReadOnlyList<string> refusals)
+    private void OnWritten(IReadOnlyList<string> refusals)
     {
         foreach (var refusal in refusals) log.Error("{0}", refusal);
-        if (refusals.Count > 0) unwritten = (unwritten.Count + refusals.Count, refusals[^1]);
+        if (refusals.Count > 0) rejectedRecords = (rejectedRecords.Count + refusals.Count, refusals[^1]);
 
         var now = clock.GetUtcNow();
         foreach (var batch in writing)
         {
-            foreach (var attempt in batch.Attempts) trims.Wrote(attempt, now);
-            foreach (var skip in batch.Skips) trims.Wrote(skip, now);
+            foreach (var attempt in batch.Attempts) trims.RecordAttempt(attempt, now);
+            foreach (var skip in batch.Skips) trims.RecordSkip(skip, now);
             batch.Sender.Tell(batch.Ack);
         }
 
-        queue.Done(writing);
+        queue.Release(writing);
         writing = [];
-        Recovered();
+        ClearFailure();
     }
 
-    private void Recovered()
+    private void ClearFailure()
     {
-        delay = FirstDelay;
+        backoff = InitialBackoff;
         if (failure is not { } past) return;
         failure = null;
         log.Info("History writes resumed after {0:0} s", (clock.GetUtcNow() - past.Since).TotalSeconds);
     }
 
-    private void Failed(string reason)
+    private void OnFailed(string reason)
     {
         isOpen = false;
         isBackingOff = true;
-        retry.Change(delay, Timeout.InfiniteTimeSpan);
-        delay = delay * 2 > LongestDelay ? LongestDelay : delay * 2;
+        retryTimer.Change(backoff, Timeout.InfiniteTimeSpan);
+        backoff = backoff * 2 > MaxBackoff ? MaxBackoff : backoff * 2;
         if (failure is null) log.Warning("Cannot write the history; retrying until it succeeds. Job starts are not delayed. {0}", reason);
         failure = (reason, failure?.Since ?? clock.GetUtcNow(), (failure?.Times ?? 0) + 1);
     }
@@ -206,44 +206,44 @@ public sealed class HistoryActor : UntypedActor
     private void Trim()
     {
         var now = clock.GetUtcNow();
-        if (deletions.Any)
+        if (deletions.HasPending)
         {
             var job = deletions.Next;
             StartTrimming(
-                Task.Run(() => store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.Nothing }, now, RowsPerStep, stopping), stopping),
-                left => { if (left.Count == 0) deletions.Answer(job, new HistoryDeleted(job)); },
-                reason => deletions.Answer(job, new HistoryFailed(reason)));
+                Task.Run(() => store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.KeepNothing }, now, RowsPerStep, stopping), stopping),
+                left => { if (left.Count == 0) deletions.Complete(job, new HistoryDeleted(job)); },
+                reason => deletions.Complete(job, new HistoryFailed(reason)));
         }
-        else if (isUntidy)
+        else if (needsMaintenance)
         {
-            isUntidy = false;
-            StartCleanup(CleanupTask.Tidy, [], Run(store.TidyAsync), _ => LogEviction());
+            needsMaintenance = false;
+            StartCleanup(CleanupTask.Tidy, [], RunInBackground(store.RunMaintenanceAsync), _ => LogEviction());
         }
-        else if (trims.HasTurns)
+        else if (trims.HasQueuedJobs)
         {
             var jobs = trims.TakeStep(JobsPerStep);
-            StartCleanup(CleanupTask.TrimJobs, jobs.Keys, Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again);
+            StartCleanup(CleanupTask.TrimJobs, jobs.Keys, Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Requeue);
         }
         else
         {
             var trimming = Task.Run(() => store.TrimOlderAsync(now - maxAge, RowsPerStep, stopping), stopping);
-            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted => hasOlder = deleted >= RowsPerStep);
+            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted => mayHaveExpiredRows = deleted >= RowsPerStep);
         }
     }
 
     private void StartCleanup<T>(CleanupTask kind, IReadOnlyCollection<JobId> jobs, Task<T> task, Action<T> then) => StartTrimming(task, result =>
     {
-        cleanup.Succeeded(kind, jobs);
+        cleanup.RecordSuccess(kind, jobs);
         then(result);
-    }, reason => CleanupFailed(kind, jobs, reason));
+    }, reason => OnCleanupFailed(kind, jobs, reason));
 
     // Writes continue. If the store is down, the next write reports it.
-    private void CleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
+    private void OnCleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
     {
-        cleanup.Failed(kind, reason, clock.GetUtcNow(), jobs);
+        cleanup.RecordFailure(kind, reason, clock.GetUtcNow(), jobs);
         log.Warning("History cleanup failed; retrying in a minute. {0}", reason);
         if (kind == CleanupTask.Tidy) return;
-        hasOlder = false;
+        mayHaveExpiredRows = false;
         trims.Postpone(jobs);
     }
 
@@ -252,37 +252,37 @@ public sealed class HistoryActor : UntypedActor
         if (store.LastEviction is { } eviction && eviction != loggedEviction) log.Warning("{0}", (loggedEviction = eviction).Warning);
     }
 
-    private void EachMinute()
+    private void OnMinutePassed()
     {
         if (failure is { } f) log.Warning("History writes have been failing for {0:0} s. {1}", (clock.GetUtcNow() - f.Since).TotalSeconds, f.Reason);
-        if (refused > 0) log.Warning("The history write queue is full and rejected {0} batches in the last minute; their senders will retry", refused);
-        refused = 0;
+        if (rejectedBatches > 0) log.Warning("The history write queue is full and rejected {0} batches in the last minute; their senders will retry", rejectedBatches);
+        rejectedBatches = 0;
         LogEviction();
-        hasOlder |= maxAge > TimeSpan.Zero;
-        isUntidy = true;
-        trims.Plan(clock.GetUtcNow(), store.RestsFromTrimming, store.HasPacks);
-        Work();
+        mayHaveExpiredRows |= maxAge > TimeSpan.Zero;
+        needsMaintenance = true;
+        trims.Plan(clock.GetUtcNow(), store.ShouldPostponeTrimming, store.HasPacks);
+        StartNextOperation();
     }
 
-    private Task<bool> Run(Func<CancellationToken, Task> work) => Task.Run(async () =>
+    private Task<bool> RunInBackground(Func<CancellationToken, Task> work) => Task.Run(async () =>
     {
         await work(stopping);
         return true;
     }, stopping);
 
-    private void StartTrimming<T>(Task<T> task, Action<T> then, Action<string> failed) => Start(task, then, failed, trimming: true);
+    private void StartTrimming<T>(Task<T> task, Action<T> then, Action<string> failed) => TrackOperation(task, then, failed, trimming: true);
 
-    private void Start<T>(Task<T> task, Action<T> then, Action<string> failed, bool trimming = false)
+    private void TrackOperation<T>(Task<T> task, Action<T> then, Action<string> failed, bool trimming = false)
     {
         if (trimming) isTrimming = true;
         else isBusy = true;
-        _ = task.PipeTo(Self, Self, result => new Done(this, trimming, () => then(result)), e => new Done(this, trimming, () => failed(Innermost(e))));
+        _ = task.PipeTo(Self, Self, result => new OperationDone(this, trimming, () => then(result)), e => new OperationDone(this, trimming, () => failed(GetInnermostMessage(e))));
     }
 
-    private static string Innermost(Exception e) => e is AggregateException { InnerException: { } inner } ? Innermost(inner) : e.Message;
+    private static string GetInnermostMessage(Exception e) => e is AggregateException { InnerException: { } inner } ? GetInnermostMessage(inner) : e.Message;
 
     /// <summary>A store operation has finished. <paramref name="Then"/> runs in the actor.</summary>
-    private sealed record Done(HistoryActor By, bool WasTrimming, Action Then) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record OperationDone(HistoryActor Owner, bool WasTrimming, Action Then) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record RetryDue : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {

@@ -12,26 +12,26 @@ public sealed class HistoryOutbox
     public const int MaxBatchRecords = 1_000;
     public const int MaxBatchBytes = 1024 * 1024;
     public const int MaxInFlight = 4;
-    public static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan AcknowledgementTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The memory that the objects of a queued record take beyond its encoded size.</summary>
     internal const int RecordOverhead = 140;
 
-    private const string Away = "output dropped: the history was away";
-    private const string TooLarge = "output dropped: it was too large to send";
+    private const string HistoryUnavailableNote = "output dropped: the history was away";
+    private const string TooLargeNote = "output dropped: it was too large to send";
 
     private readonly long outputBound;
-    private readonly long factBound;
+    private readonly long recordBound;
     private readonly Queue<Entry> waiting = new();
     private readonly Queue<Entry> waitingWithOutput = new();
-    private readonly List<Flight> inFlight = [];
+    private readonly List<InFlightBatch> inFlight = [];
     private long lastNumber;
     private int target;
 
     /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
-    /// <param name="factBound">The total size in bytes above which the oldest records are dropped, once no output is left.</param>
-    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long factBound = 256L * 1024 * 1024) =>
-        (this.outputBound, this.factBound) = (outputBound, factBound);
+    /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is left.</param>
+    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024) =>
+        (this.outputBound, this.recordBound) = (outputBound, recordBound);
 
     /// <summary>The number of records, including those in flight.</summary>
     public int Count => waiting.Count + inFlight.Sum(f => f.Entries.Count);
@@ -39,7 +39,7 @@ public sealed class HistoryOutbox
     public long Bytes { get; private set; }
 
     /// <summary>All unacknowledged records, oldest first. The sender's snapshot must include them.</summary>
-    public OutboxBatch Unacknowledged => Batch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
+    public OutboxBatch Unacknowledged => CreateBatch(0, [.. inFlight.OrderBy(f => f.Batch.Number).SelectMany(f => f.Entries), .. waiting]);
 
     /// <summary>The number of records whose output was dropped.</summary>
     public long OutputsDropped { get; private set; }
@@ -49,7 +49,7 @@ public sealed class HistoryOutbox
     public IReadOnlyList<AttemptId> Add(AttemptRecord record)
     {
         var entry = new Entry(record);
-        if (entry.Bytes > MessageSize.MaxBytes) Drop(entry, TooLarge);
+        if (entry.Bytes > MessageSize.MaxBytes) Drop(entry, TooLargeNote);
         if (record.Output.Length > 0) waitingWithOutput.Enqueue(entry);
         return Add(entry);
     }
@@ -69,15 +69,15 @@ public sealed class HistoryOutbox
         return flight.Batch;
     }
 
-    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AnswerWithin"/>. Call it at least once a second.</summary>
-    public IReadOnlyList<OutboxSend> Due(DateTimeOffset now)
+    /// <summary>Returns the new batches, and those unacknowledged for <see cref="AcknowledgementTimeout"/>. Call it at least once a second.</summary>
+    public IReadOnlyList<OutboxSend> TakeDue(DateTimeOffset now)
     {
         // A clock that was set back must not stop the resends.
-        var unanswered = inFlight.Where(f => now - f.SentAt >= AnswerWithin || now < f.SentAt).ToList();
+        var unanswered = inFlight.Where(f => now - f.SentAt >= AcknowledgementTimeout || now < f.SentAt).ToList();
         if (unanswered.Count > 0) target++;
         while (inFlight.Count < MaxInFlight && waiting.Count > 0)
         {
-            var flight = Form();
+            var flight = FormBatch();
             inFlight.Add(flight);
             unanswered.Add(flight);
         }
@@ -94,13 +94,13 @@ public sealed class HistoryOutbox
         {
             if (oldest.Sent) continue;
             Bytes -= oldest.Bytes;
-            Drop(oldest, Away);
+            Drop(oldest, HistoryUnavailableNote);
             Bytes += oldest.Bytes;
         }
 
-        if (Bytes <= factBound) return [];
+        if (Bytes <= recordBound) return [];
         var givenUp = new List<AttemptId>();
-        while (Bytes > factBound && waiting.TryDequeue(out var oldest))
+        while (Bytes > recordBound && waiting.TryDequeue(out var oldest))
         {
             oldest.Sent = true;
             Bytes -= oldest.Bytes;
@@ -117,7 +117,7 @@ public sealed class HistoryOutbox
         OutputsDropped++;
     }
 
-    private Flight Form()
+    private InFlightBatch FormBatch()
     {
         var entries = new List<Entry>(Math.Min(waiting.Count, MaxBatchRecords));
         var (budget, rows) = (new MessageBudget(MaxBatchBytes), 0);
@@ -131,10 +131,10 @@ public sealed class HistoryOutbox
         // Both queues have the same order, so the sent entries are at the front.
         while (waitingWithOutput.TryPeek(out var front) && front.Sent) waitingWithOutput.Dequeue();
 
-        return new Flight(entries, Batch(++lastNumber, entries));
+        return new InFlightBatch(entries, CreateBatch(++lastNumber, entries));
     }
 
-    private static OutboxBatch Batch(long number, List<Entry> entries) => new(
+    private static OutboxBatch CreateBatch(long number, List<Entry> entries) => new(
         number,
         entries.Where(e => e.Attempt is not null).Select(e => e.Attempt!).ToImmutableArray(),
         entries.Where(e => e.Skip is not null).Select(e => e.Skip!).ToImmutableArray());
@@ -159,7 +159,7 @@ public sealed class HistoryOutbox
         }
     }
 
-    private sealed class Flight(List<Entry> entries, OutboxBatch batch)
+    private sealed class InFlightBatch(List<Entry> entries, OutboxBatch batch)
     {
         public List<Entry> Entries { get; } = entries;
         public OutboxBatch Batch { get; } = batch;

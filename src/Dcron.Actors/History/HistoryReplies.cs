@@ -13,17 +13,17 @@ internal static class HistoryReplies
     private const int MaxReasonLength = 200;
 
     /// <summary>Shortens a page whose executions have too many attempts, and adjusts its cursor.</summary>
-    /// <param name="behind">Creates the cursor that continues after an execution.</param>
-    public static ExecutionsListed Of(Page<RecordedExecution> page, Func<ExecutionId, string> behind)
+    /// <param name="cursorAfter">Creates the cursor that continues after an execution.</param>
+    public static ExecutionsListed ForPage(Page<RecordedExecution> page, Func<ExecutionId, string> cursorAfter)
     {
-        var fit = MessageBudget.Take(page.Items.Select(Fit), MessageSize.Of, MessageSize.MaxBytes);
-        return new ExecutionsListed(new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : behind(fit[^1].Id)));
+        var fit = MessageBudget.Take(page.Items.Select(ShrinkToFit), MessageSize.Of, MessageSize.MaxBytes);
+        return new ExecutionsListed(new Page<RecordedExecution>(fit, fit.Length == page.Items.Length ? page.Next : cursorAfter(fit[^1].Id)));
     }
 
     /// <summary>If not all output fits, keeps that of the latest attempts and counts the rest as truncated.</summary>
-    public static ExecutionFound Of(RecordedExecution? execution) => new(execution is null ? null : Fit(execution));
+    public static ExecutionFound ForExecution(RecordedExecution? execution) => new(execution is null ? null : ShrinkToFit(execution));
 
-    public static object Of(ReadRange asked, RecordedRange range)
+    public static object ForRange(ReadRange asked, RecordedRange range)
     {
         var bytes = range.Executions.Sum(e => (long)MessageSize.Of(e)) + range.Skips.Sum(s => (long)MessageSize.Of(s));
         return bytes <= MessageSize.MaxBytes
@@ -36,20 +36,20 @@ internal static class HistoryReplies
     }
 
     /// <summary>Returns the summaries after the cursor. A remote caller gets only as many as fit, in name order.</summary>
-    public static SummaryRead Of(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
+    public static SummaryRead ForSummaries(ReadSummary asked, ImmutableArray<JobSummary> all, bool isRemote)
     {
         var jobs = asked.Behind is { } behind ? all.RemoveAll(summary => summary.Job <= behind) : all;
         if (!isRemote) return new SummaryRead(jobs, null);
-        var sized = jobs.OrderBy(summary => summary.Job).Select(summary => Sized(summary) is { Bytes: <= MessageSize.MaxBytes } whole
+        var sized = jobs.OrderBy(summary => summary.Job).Select(summary => WithSize(summary) is { Bytes: <= MessageSize.MaxBytes } whole
             ? whole
-            : Sized(JobSummary.Omitted(summary.Job)));
+            : WithSize(JobSummary.Omitted(summary.Job)));
         var fit = MessageBudget.Take(sized, one => one.Bytes, MessageSize.MaxBytes);
         return new SummaryRead([.. fit.Select(one => one.Summary)], fit.Length < jobs.Length ? fit[^1].Summary.Job : null);
 
-        static (JobSummary Summary, int Bytes) Sized(JobSummary summary) => (summary, MessageSize.Of(summary));
+        static (JobSummary Summary, int Bytes) WithSize(JobSummary summary) => (summary, MessageSize.Of(summary));
     }
 
-    private static RecordedExecution Fit(RecordedExecution execution)
+    private static RecordedExecution ShrinkToFit(RecordedExecution execution)
     {
         if (Fits(execution)) return execution;
 

@@ -48,17 +48,17 @@ public interface IExecutionStore
     /// <summary>The last time this node evicted history to stay within the size limit, or null.</summary>
     HistoryEviction? LastEviction => null;
 
-    /// <summary>A warning if the disk was nearly full at the last <see cref="TidyAsync"/>. Empty otherwise, or if unknown.</summary>
-    string LowSpace => "";
+    /// <summary>A warning if the disk was nearly full at the last <see cref="RunMaintenanceAsync"/>. Empty otherwise, or if unknown.</summary>
+    string LowSpaceWarning => "";
 
     /// <summary>Whether results may be in packs, as far as this node has seen. It only decides the order of trimming.</summary>
     bool HasPacks => false;
 
     /// <summary>Whether trimming this job is expensive enough to postpone. Checked every minute.</summary>
-    bool RestsFromTrimming(JobId job) => false;
+    bool ShouldPostponeTrimming(JobId job) => false;
 
     /// <summary>Runs the store's own maintenance. Called at startup and every minute.</summary>
-    Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
+    Task RunMaintenanceAsync(CancellationToken cancel) => Task.CompletedTask;
 }
 
 /// <summary>History was evicted that the jobs' retention policies would have kept.</summary>
@@ -69,6 +69,6 @@ public sealed record HistoryEviction(DateTimeOffset At, HistoryLimit Limit, stri
         $"The history reached {Limit.Setting}, and {What} were removed at {At:u}. Raise the limit, or lower history.keep or the output of jobs";
 
     /// <param name="jobs">The affected jobs, largest loss first.</param>
-    public static HistoryEviction OfJobs(DateTimeOffset at, HistoryLimit limit, IReadOnlyList<string> jobs) =>
-        new(at, limit, $"older output or runs of {NameList.Some(jobs)}");
+    public static HistoryEviction ForJobs(DateTimeOffset at, HistoryLimit limit, IReadOnlyList<string> jobs) =>
+        new(at, limit, $"older output or runs of {NameList.Summarize(jobs)}");
 }

@@ -11,79 +11,79 @@ internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) 
 /// <summary>Schedules history trimming for jobs with new records. A job is queued after writing a tenth of its retention count, or an hour after writing, so that a job due every second is not trimmed every minute. A short maximum age shortens the hour.</summary>
 internal sealed class TrimPlan
 {
-    private static readonly TimeSpan AtLatest = TimeSpan.FromHours(1);
-    private static readonly TimeSpan Quiet = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(1);
+    private static readonly TimeSpan IdleExpiry = TimeSpan.FromDays(1);
 
-    private readonly Dictionary<JobId, Written> written = [];
-    private readonly Queue<JobId> turns = new();
+    private readonly Dictionary<JobId, JobWrites> jobWrites = [];
+    private readonly Queue<JobId> queue = new();
     private bool isByBucket;
 
-    public bool HasTurns => turns.Count > 0;
+    public bool HasQueuedJobs => queue.Count > 0;
 
-    public void Wrote(AttemptRecord attempt, DateTimeOffset now)
+    public void RecordAttempt(AttemptRecord attempt, DateTimeOffset now)
     {
         var job = attempt.Id.Execution.Job;
-        if (!written.TryGetValue(job, out var entry)) written[job] = entry = new Written();
+        if (!jobWrites.TryGetValue(job, out var entry)) jobWrites[job] = entry = new JobWrites();
         (entry.Keep, entry.Due) = (attempt.Keep, attempt.Id.Execution.Due.UtcTicks);
-        entry.Count(now);
+        entry.CountWrite(now);
     }
 
     /// <summary>A skip that an upstream job wrote for its dependent has no retention policy, so it counts only once another record has supplied one.</summary>
-    public void Wrote(SkipRecord skip, DateTimeOffset now)
+    public void RecordSkip(SkipRecord skip, DateTimeOffset now)
     {
-        if (!written.TryGetValue(skip.Job, out var entry))
+        if (!jobWrites.TryGetValue(skip.Job, out var entry))
         {
             if (skip.Keep is null) return;
-            written[skip.Job] = entry = new Written();
+            jobWrites[skip.Job] = entry = new JobWrites();
         }
 
         entry.Keep = skip.Keep ?? entry.Keep;
-        entry.Count(now);
+        entry.CountWrite(now);
     }
 
     /// <summary>Makes the next <see cref="Plan"/> queue these jobs.</summary>
-    public void Review(IReadOnlyDictionary<JobId, HistoryPolicy> jobs)
+    public void RequestTrim(IReadOnlyDictionary<JobId, HistoryPolicy> jobs)
     {
         foreach (var (job, keep) in jobs)
         {
-            if (!written.TryGetValue(job, out var entry)) written[job] = entry = new Written();
+            if (!jobWrites.TryGetValue(job, out var entry)) jobWrites[job] = entry = new JobWrites();
             (entry.Keep, entry.Rows) = (keep, Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10)));
         }
     }
 
     /// <summary>Queues the jobs that are due for trimming, and forgets long-idle ones.</summary>
-    /// <param name="rests">Which jobs have to wait for a later plan.</param>
+    /// <param name="shouldPostpone">Which jobs have to wait for a later plan.</param>
     /// <param name="hasPacks">Orders jobs by bucket. Without packs, jobs that are due together are trimmed together, since their rows share pages.</param>
-    public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null, bool hasPacks = false)
+    public void Plan(DateTimeOffset now, Func<JobId, bool>? shouldPostpone = null, bool hasPacks = false)
     {
         isByBucket = hasPacks;
         var due = new List<JobId>();
-        foreach (var (job, entry) in written)
+        foreach (var (job, entry) in jobWrites)
         {
-            if (entry.HasTurn) continue;
-            if (entry.Rows == 0 && now - entry.Since > Quiet) written.Remove(job);
-            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= LongestWait(entry.Keep))) due.Add(job);
+            if (entry.IsQueued) continue;
+            if (entry.Rows == 0 && now - entry.Since > IdleExpiry) jobWrites.Remove(job);
+            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= GetMaxWait(entry.Keep))) due.Add(job);
         }
 
-        var ready = due.Where(job => rests?.Invoke(job) != true);
-        foreach (var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (written[job].Due, job))) Enqueue(job, written[job]);
+        var ready = due.Where(job => shouldPostpone?.Invoke(job) != true);
+        foreach (var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (jobWrites[job].Due, job))) Enqueue(job, jobWrites[job]);
     }
 
     /// <summary>Dequeues this many jobs. With packs, it adds the rest of the last job's bucket, so that the bucket is read only once.</summary>
     public Dictionary<JobId, HistoryPolicy> TakeStep(int jobs)
     {
-        if (!isByBucket) return Take(jobs);
-        var bucket = Shelves.BucketOf(turns.Take(jobs).Last());
-        return Take(jobs + turns.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
+        if (!isByBucket) return Dequeue(jobs);
+        var bucket = Shelves.BucketOf(queue.Take(jobs).Last());
+        return Dequeue(jobs + queue.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
     }
 
-    public Dictionary<JobId, HistoryPolicy> Take(int most)
+    public Dictionary<JobId, HistoryPolicy> Dequeue(int most)
     {
         var taken = new Dictionary<JobId, HistoryPolicy>();
-        while (taken.Count < most && turns.TryDequeue(out var job))
+        while (taken.Count < most && queue.TryDequeue(out var job))
         {
-            var entry = written[job];
-            (entry.HasTurn, entry.Rows) = (false, 0);
+            var entry = jobWrites[job];
+            (entry.IsQueued, entry.Rows) = (false, 0);
             taken[job] = entry.Keep;
         }
 
@@ -91,34 +91,34 @@ internal sealed class TrimPlan
     }
 
     /// <summary>Puts unfinished jobs at the back of the queue.</summary>
-    public void Again(IEnumerable<JobId> jobs)
+    public void Requeue(IEnumerable<JobId> jobs)
     {
         foreach (var job in jobs)
-            if (written.TryGetValue(job, out var entry) && !entry.HasTurn) Enqueue(job, entry);
+            if (jobWrites.TryGetValue(job, out var entry) && !entry.IsQueued) Enqueue(job, entry);
     }
 
     /// <summary>Defers these jobs and all queued ones to the next <see cref="Plan"/>.</summary>
     public void Postpone(IEnumerable<JobId> jobs)
     {
-        foreach (var job in jobs.Concat(turns))
+        foreach (var job in jobs.Concat(queue))
         {
-            if (!written.TryGetValue(job, out var entry)) continue;
-            entry.HasTurn = false;
+            if (!jobWrites.TryGetValue(job, out var entry)) continue;
+            entry.IsQueued = false;
             entry.Rows = Math.Max(entry.Rows, Math.Max(1, entry.Keep.Keep / 10));
         }
 
-        turns.Clear();
+        queue.Clear();
     }
 
-    private static TimeSpan LongestWait(HistoryPolicy keep) => keep.MaxAge / 10 is { } tenth && tenth < AtLatest ? tenth : AtLatest;
+    private static TimeSpan GetMaxWait(HistoryPolicy keep) => keep.MaxAge / 10 is { } tenth && tenth < MaxWait ? tenth : MaxWait;
 
-    private void Enqueue(JobId job, Written entry)
+    private void Enqueue(JobId job, JobWrites entry)
     {
-        entry.HasTurn = true;
-        turns.Enqueue(job);
+        entry.IsQueued = true;
+        queue.Enqueue(job);
     }
 
-    private sealed class Written
+    private sealed class JobWrites
     {
         public HistoryPolicy Keep { get; set; } = HistoryPolicy.Default;
 
@@ -131,9 +131,9 @@ internal sealed class TrimPlan
         /// <summary>The due time of the latest attempt, in ticks.</summary>
         public long Due { get; set; }
 
-        public bool HasTurn { get; set; }
+        public bool IsQueued { get; set; }
 
-        public void Count(DateTimeOffset now)
+        public void CountWrite(DateTimeOffset now)
         {
             if (Rows++ == 0) Since = now;
         }

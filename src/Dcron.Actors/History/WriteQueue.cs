@@ -23,7 +23,7 @@ internal sealed class WriteQueue(long maxBytes)
     public bool IsEmpty => waiting.Count == 0;
 
     /// <summary>Returns false if the queue is full. A duplicate batch is ignored.</summary>
-    public bool Offer(IActorRef sender, long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
+    public bool TryEnqueue(IActorRef sender, long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
     {
         if (known.Contains((sender, number))) return true;
         var size = attempts.Sum(a => (long)MessageSize.Of(a)) + skips.Sum(MessageSize.Of) + ((attempts.Count + skips.Count) * HistoryOutbox.RecordOverhead);
@@ -34,8 +34,8 @@ internal sealed class WriteQueue(long maxBytes)
         return true;
     }
 
-    /// <summary>Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Done"/>.</summary>
-    public List<Batch> Take()
+    /// <summary>Dequeues the batches of the next write, at least one. They count towards the limit until <see cref="Release"/>.</summary>
+    public List<Batch> DequeueForWrite()
     {
         var taken = new List<Batch>();
         var (rows, records, size) = (0, 0, 0L);
@@ -51,7 +51,7 @@ internal sealed class WriteQueue(long maxBytes)
         return taken;
     }
 
-    public void Done(IEnumerable<Batch> batches)
+    public void Release(IEnumerable<Batch> batches)
     {
         foreach (var batch in batches)
         {

@@ -19,90 +19,90 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private const int SnapshotEvery = 50;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Dictionary<Incarnation, IActorRef> hubs = [];
-    private readonly HashSet<Incarnation> toldWhole = [];
+    private readonly Dictionary<Incarnation, IActorRef> gateways = [];
+    private readonly HashSet<Incarnation> sentFullRegistry = [];
     private readonly IActorRef scheduler;
-    private readonly ExecutorRegistration call;
+    private readonly ExecutorRegistration registration;
     private readonly long began;
 
     public ExecutorRegistryActor(long term, IActorRef scheduler, TimeSpan lease, TimeProvider clock)
         : base("links", term, clock, factsFrom: scheduler)
     {
         this.scheduler = scheduler;
-        call = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkDefaults.TimeoutsOf(Context.System));
+        registration = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkDefaults.GetTimeouts(Context.System));
         began = clock.GetTimestamp();
     }
 
     public static SchedulerFeature Feature { get; } =
-        new("roll", term => Props.Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Warrant, term.Clock)).Supervised());
+        new("roll", term => Props.Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Lease, term.Clock)).Supervised());
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
 
     protected override bool Recover(object entry)
     {
         if (entry is not RegistryChange change) return false;
-        call.Apply(change);
+        registration.Apply(change);
         return true;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
-        scheduler.Tell(new RegistryPersisted(call.Roll, []));
+        scheduler.Tell(new RegistryPersisted(registration.Registry, []));
         SaveIfDue();
-        Ask();
+        PollGateways();
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
-            case Wake: call.Tick(); Ask(); return true;
-            case ConnectionsReport m: Note(m); return true;
+            case Wake: registration.Tick(); PollGateways(); return true;
+            case ConnectionsReport m: HandleConnectionsReport(m); return true;
             default: return false;
         }
     }
 
-    private void Ask()
+    private void PollGateways()
     {
-        toldWhole.Clear();
-        TellHubs(new RegistryChange(call.Roll.Version, call.Roll.Version, [], [], []));
-        Timer.At(Clock.Now().AddSeconds(1));
+        sentFullRegistry.Clear();
+        SendToGateways(new RegistryChange(registration.Registry.Version, registration.Registry.Version, [], [], []));
+        Timer.WakeAt(Clock.Now().AddSeconds(1));
     }
 
-    private void TellHubs(RegistryChange change)
+    private void SendToGateways(RegistryChange change)
     {
-        foreach (var member in SchedulerNodes.Where(m => NodeRoles.KnowsLinks(m.Roles)))
+        foreach (var member in SchedulerNodes.Where(m => NodeRoles.SupportsLinks(m.Roles)))
         {
             var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
             hub.Tell(new RegistryUpdate(ProcessOf(member), Term, change));
         }
     }
 
-    private void Note(ConnectionsReport told)
+    private void HandleConnectionsReport(ConnectionsReport report)
     {
-        hubs[told.From] = Sender;
-        if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, Term, call.Roll.Whole()));
+        gateways[report.From] = Sender;
+        if (report.Version == 0 && registration.Registry.Version > 0 && sentFullRegistry.Add(report.From)) Sender.Tell(new RegistryUpdate(report.From, Term, registration.Registry.ToFullChange()));
         // A node that gossip has dropped still confirms leases while it finds itself in the membership table.
-        var withoutHub = SchedulerNodes.Where(m => !NodeRoles.KnowsLinks(m.Roles)).Select(ProcessOf);
-        call.Await(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
-        call.Note(told);
-        foreach (var (node, hub) in call.TakeRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? hubs[by] : null));
-        if (call.Decide(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
+        var withoutHub = SchedulerNodes.Where(m => !NodeRoles.SupportsLinks(m.Roles)).Select(ProcessOf);
+        registration.SetGateways(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
+        registration.RecordReport(report);
+        foreach (var (node, hub) in registration.TakeChangedRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? gateways[by] : null));
+        if (registration.DecideNextChange(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
         Persist(step.Change, change =>
         {
-            var before = call.Roll;
-            call.Apply(change);
-            scheduler.Tell(new RegistryPersisted(call.Roll, step.Ends));
-            TellHubs(change);
-            Publish(before, step);
+            var before = registration.Registry;
+            registration.Apply(change);
+            scheduler.Tell(new RegistryPersisted(registration.Registry, step.Removals));
+            SendToGateways(change);
+            PublishNodeChanges(before, step);
             SaveIfDue();
         });
     }
 
-    private void Publish(ExecutorRegistry before, RegistryStep step)
+    private void PublishNodeChanges(ExecutorRegistry before, RegistryStep step)
     {
         List<Update> updates = [];
-        var (ends, bars) = (step.Ends.ToDictionary(end => end.Process), step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why));
+        var (ends, bars) = (step.Removals.ToDictionary(end => end.Process), step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why));
         foreach (var process in bars.Keys.Union(ends.Keys))
         {
             if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;
@@ -122,6 +122,6 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
 
     private void SaveIfDue()
     {
-        if (LastSequenceNr % SnapshotEvery == 0 && call.Roll.Version > 0) SaveState(call.Roll.Whole());
+        if (LastSequenceNr % SnapshotEvery == 0 && registration.Registry.Version > 0) SaveState(registration.Registry.ToFullChange());
     }
 }

@@ -9,7 +9,7 @@ public static class LinkDefaults
     public const string MovedAdvice = "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
 
     /// <summary>Derives the link timeouts from those for cluster members.</summary>
-    internal static LinkTimeouts TimeoutsOf(ActorSystem system)
+    internal static LinkTimeouts GetTimeouts(ActorSystem system)
     {
         // At least 3 s, because a connection without lease renewals sends a heartbeat only every other second.
         return new LinkTimeouts(Math.Max(3, 1 + Seconds("failure-detector.acceptable-heartbeat-pause")), Seconds("split-brain-resolver.stable-after"));

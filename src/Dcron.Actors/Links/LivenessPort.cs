@@ -8,8 +8,8 @@ namespace Dcron.Actors.Links;
 /// <summary>A port that a linked executor keeps open, so that a closed port proves a crash. It reads nothing and only identifies its process. This allows verifying it first, because behind NAT or a firewall it may always refuse connections.</summary>
 internal sealed class LivenessPort : IDisposable
 {
-    private static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(5);
-    private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly TcpListener listener;
 
@@ -17,22 +17,22 @@ internal sealed class LivenessPort : IDisposable
     {
         listener = new TcpListener(bound);
         listener.Start();
-        _ = AnswerAsync(SignOf(process), clock);
+        _ = AcceptConnectionsAsync(GetSignature(process), clock);
     }
 
     public int Number => ((IPEndPoint)listener.LocalEndpoint).Port;
 
     /// <summary>Whether the given process answers on that port. Nothing is sent.</summary>
-    public static async Task<bool> IsOfAsync(Incarnation process, IPEndPoint port, TimeProvider clock)
+    public static async Task<bool> IsOwnedByAsync(Incarnation process, IPEndPoint port, TimeProvider clock)
     {
-        using var patience = new CancellationTokenSource(AnswersWithin, clock);
+        using var timeout = new CancellationTokenSource(ReplyTimeout, clock);
         try
         {
             using var client = new TcpClient(port.AddressFamily);
-            await client.ConnectAsync(port, patience.Token);
-            var said = new byte[sizeof(int)];
-            await client.GetStream().ReadExactlyAsync(said, patience.Token);
-            return said.SequenceEqual(SignOf(process));
+            await client.ConnectAsync(port, timeout.Token);
+            var received = new byte[sizeof(int)];
+            await client.GetStream().ReadExactlyAsync(received, timeout.Token);
+            return received.SequenceEqual(GetSignature(process));
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
@@ -43,14 +43,14 @@ internal sealed class LivenessPort : IDisposable
     public void Dispose() => listener.Dispose();
 
     // Reveals only half of the incarnation number. With all of it, a peer could claim this process as its predecessor.
-    private static byte[] SignOf(Incarnation process)
+    private static byte[] GetSignature(Incarnation process)
     {
         var sign = new byte[sizeof(int)];
         BinaryPrimitives.WriteInt32LittleEndian(sign, (int)(process.Value >> 32));
         return sign;
     }
 
-    private async Task AnswerAsync(byte[] sign, TimeProvider clock)
+    private async Task AcceptConnectionsAsync(byte[] sign, TimeProvider clock)
     {
         while (true)
         {
@@ -61,7 +61,7 @@ internal sealed class LivenessPort : IDisposable
             }
             catch (SocketException)
             {
-                await Task.Delay(AcceptAgainAfter, clock);
+                await Task.Delay(AcceptRetryDelay, clock);
             }
             catch (InvalidOperationException)
             {

@@ -15,9 +15,9 @@ namespace Dcron.Actors.Membership;
 internal sealed class EvictionDetector : UntypedActor
 {
     /// <summary>The number of consecutive checks that must find the node evicted.</summary>
-    public const int Patience = 3;
+    public const int RequiredEvictedRounds = 3;
 
-    private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     private readonly Func<IEnumerable<string>> seeds;
     private readonly TimeProvider clock;
@@ -26,7 +26,7 @@ internal sealed class EvictionDetector : UntypedActor
     private readonly WakeTimer timer;
     private readonly List<MembershipAnswer> answers = [];
     private bool isRefused;
-    private int roundsOutside;
+    private int evictedRounds;
 
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
@@ -37,7 +37,7 @@ internal sealed class EvictionDetector : UntypedActor
     protected override void PreStart()
     {
         Context.System.EventStream.Subscribe(Self, typeof(ThisActorSystemQuarantinedEvent));
-        timer.At(clock.Now() + Apart);
+        timer.WakeAt(clock.Now() + PollInterval);
     }
 
     protected override void PostStop()
@@ -50,22 +50,22 @@ internal sealed class EvictionDetector : UntypedActor
     {
         switch (message)
         {
-            case Wake: Ask(); break;
+            case Wake: CheckMembership(); break;
             case MembershipSaid m: OnAnswer(m); break;
-            case ThisActorSystemQuarantinedEvent m: OnRefused(m.RemoteAddress); break;
+            case ThisActorSystemQuarantinedEvent m: OnQuarantined(m.RemoteAddress); break;
             default: Unhandled(message); break;
         }
     }
 
     private bool IsMember => cluster.State.Members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress);
 
-    private void OnAnswer(MembershipSaid said)
+    private void OnAnswer(MembershipSaid answer)
     {
-        answers.Add(new MembershipAnswer(ClusterMembers.AddressOf(Sender.Path.Address), said.IsMember));
-        if (said.IsMember) isRefused = false;
+        answers.Add(new MembershipAnswer(ClusterMembers.AddressOf(Sender.Path.Address), answer.IsMember));
+        if (answer.IsMember) isRefused = false;
     }
 
-    private void OnRefused(Address by)
+    private void OnQuarantined(Address by)
     {
         // A node that has quarantined this one no longer answers its requests.
         isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
@@ -75,19 +75,19 @@ internal sealed class EvictionDetector : UntypedActor
         _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
-    private void Ask()
+    private void CheckMembership()
     {
         var state = cluster.State;
         var schedulers = state.Members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
         var known = schedulers.ConvertAll(m =>
             new KnownScheduler(ClusterMembers.AddressOf(m.Address), m.Status == MemberStatus.Down, !state.Unreachable.Contains(m)));
-        var verdict = EvictionRule.Judge(known, answers, isRefused);
+        var verdict = EvictionRule.Decide(known, answers, isRefused);
         answers.Clear();
         var isMember = IsMember;
-        roundsOutside = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? roundsOutside + 1 : 0;
+        evictedRounds = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? evictedRounds + 1 : 0;
         // Seed discovery can be expensive, so skip it while membership is confirmed.
         var others = verdict == EvictionVerdict.Member ? [] : seeds();
-        if (roundsOutside == Patience)
+        if (evictedRounds == RequiredEvictedRounds)
         {
             log.Error("This node is shutting down: {0}. Restart it to rejoin.", verdict == EvictionVerdict.Removed
                 ? "it was removed from the cluster, and no scheduler node recognizes it"
@@ -96,7 +96,7 @@ internal sealed class EvictionDetector : UntypedActor
             return;
         }
 
-        timer.At(clock.Now() + Apart);
+        timer.WakeAt(clock.Now() + PollInterval);
         if (!isMember) return;
         var asked = new AskMembership(new Incarnation(cluster.SelfUniqueAddress.Uid));
         var addresses = schedulers.Select(m => m.Address).Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s)));

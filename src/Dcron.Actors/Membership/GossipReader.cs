@@ -12,20 +12,20 @@ internal sealed class GossipReader
 {
     private readonly Cluster cluster;
     private readonly TimeSpan stableAfter;
-    private readonly ReachabilityTracker hearing = new();
-    private readonly UnreachableTracker silence;
-    private readonly Dictionary<UniqueAddress, TimeSpan> metAt = [];
+    private readonly ReachabilityTracker reachability = new();
+    private readonly UnreachableTracker unreachable;
+    private readonly Dictionary<UniqueAddress, TimeSpan> firstSeenAt = [];
 
     /// <param name="stableAfter">How long a member must be unreachable before that counts.</param>
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         (this.cluster, this.stableAfter) = (cluster, stableAfter);
-        silence = new UnreachableTracker(cluster.SelfUniqueAddress, hearing, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
+        unreachable = new UnreachableTracker(cluster.SelfUniqueAddress, reachability, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
     }
 
-    public void Note(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
+    public void HandleEvent(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
     {
-        if (Reachability.ReadFrom(happened) is { } unheard) hearing.Note(unheard, now);
+        if (Reachability.ReadFrom(happened) is { } unheard) reachability.Update(unheard, now);
     }
 
     public GossipView Read(TimeSpan now)
@@ -33,20 +33,20 @@ internal sealed class GossipReader
         var members = cluster.State.Members;
         if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress)) return GossipView.None;
         // Members that were present before this node joined count as long-time observers.
-        var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
-        foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
-        var voters = ReachabilityTracker.Concerned(cluster).ConvertAll(m => ReachabilityTracker.Voter(m) with { Listens = Listens(m, now) });
+        var metOthers = firstSeenAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
+        foreach (var member in members) firstSeenAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
+        var voters = ReachabilityTracker.GetRelevantMembers(cluster).ConvertAll(m => ReachabilityTracker.ToVoter(m) with { IsWarmedUp = HasObservedLongEnough(m, now) });
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Order(Member.AgeOrdering).ToList();
         var oldest = schedulers.Find(m => m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)) ?? schedulers.FirstOrDefault();
-        return new GossipView([.. members.Select(Seen)], silence.Of(voters, oldest?.UniqueAddress, now)) { Unheard = silence.Unheard };
+        return new GossipView([.. members.Select(ToSeenNode)], unreachable.FindLostMembers(voters, oldest?.UniqueAddress, now)) { Unreachable = unreachable.Unreachable };
     }
 
-    private bool Listens(Member member, TimeSpan now) => now - metAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
+    private bool HasObservedLongEnough(Member member, TimeSpan now) => now - firstSeenAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
 
-    private static SeenNode Seen(Member member) => new(
+    private static SeenNode ToSeenNode(Member member) => new(
         new ListedNode(ProcessOf(member), NameOf(member), AddressOf(member.Address)),
         member.HasRole(NodeRoles.Scheduler),
-        NodeRoles.KeepsList(member.Roles),
+        NodeRoles.SupportsMembershipTable(member.Roles),
         member.Status switch
         {
             MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,

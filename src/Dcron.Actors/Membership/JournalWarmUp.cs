@@ -10,7 +10,7 @@ namespace Dcron.Actors.Membership;
 internal sealed class JournalWarmUp : UntypedActor
 {
     /// <summary>How long a new store is left to the founding node, because concurrent schema creation would conflict.</summary>
-    public static readonly TimeSpan AfterFounding = TimeSpan.FromSeconds(15);
+    public static readonly TimeSpan DelayAfterFounding = TimeSpan.FromSeconds(15);
 
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
@@ -24,19 +24,19 @@ internal sealed class JournalWarmUp : UntypedActor
     {
         switch (message)
         {
-            case MemberList m: Plan(m); break;
+            case MemberList m: ScheduleWarmUp(m); break;
             case Wake: Context.Watch(Context.ActorOf(Props.Create(() => new Reader()))); break;
             case Terminated: Context.Stop(Self); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Plan(MemberList list)
+    private void ScheduleWarmUp(MemberList list)
     {
         if (isPlanned) return;
         isPlanned = true;
         var now = clock.Now();
-        timer.At(list.Founding is { } founding ? Instants.Earlier(founding.At, now) + AfterFounding : now);
+        timer.WakeAt(list.Founding is { } founding ? Instants.Earlier(founding.At, now) + DelayAfterFounding : now);
     }
 
     /// <summary>Never writes, so it does not disturb the partition whose entries it reads.</summary>

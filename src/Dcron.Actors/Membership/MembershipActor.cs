@@ -14,13 +14,13 @@ namespace Dcron.Actors.Membership;
 /// <summary>Maintains the membership table of scheduler nodes. Runs at /user/membership on each scheduler node with a shared store. It polls the store every second, lets <see cref="MembershipCoordinator"/> decide from the table and gossip, and executes the decision: write the next table, down members, join or form a cluster, or shut this node down.</summary>
 internal sealed class MembershipActor : UntypedActor
 {
-    public static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
-    public static readonly TimeSpan WhenBusy = TimeSpan.FromMilliseconds(350);
+    public static readonly TimeSpan BusyPollInterval = TimeSpan.FromMilliseconds(350);
 
     // The stores' own timeouts are shorter, so that they learn which of their servers to avoid next.
-    private static readonly TimeSpan StoreAnswersWithin = MembershipCoordinator.StoreTimeout;
-    private static readonly TimeSpan SayAgainAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StoreTimeout = MembershipCoordinator.StoreTimeout;
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 
     // A refused port is not enough: a live process behind a rejecting firewall still confirms its own executor's lease. Its heartbeats must also stop for this long.
     private static readonly TimeSpan DeadAfter = TimeSpan.FromSeconds(1.5);
@@ -28,36 +28,36 @@ internal sealed class MembershipActor : UntypedActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ListedNode self;
-    private readonly MembershipCoordinator keeper;
+    private readonly MembershipCoordinator coordinator;
     private readonly IMemberStore store;
     private readonly MembershipEffects effects;
     private readonly TimeProvider clock;
     private readonly IBootClock boot;
     private readonly WakeTimer timer;
     private readonly GossipReader gossip;
-    private readonly Dictionary<Incarnation, (TimeSpan Since, DateTimeOffset? StoppedBy)> refusing = [];
-    private readonly HashSet<Incarnation> takenOut = [];
-    private readonly List<(IActorRef Asker, TimeSpan At)> askers = [];
-    private IActorRef? leaver;
-    private long beats;
-    private bool isLooking;
-    private bool lookAgain;
-    private bool isAway;
-    private bool hasBegun;
-    private bool hasEnded;
-    private bool? rules;
-    private long told;
-    private TimeSpan saidAt;
+    private readonly Dictionary<Incarnation, (TimeSpan Since, DateTimeOffset? StoppedBy)> portRefusals = [];
+    private readonly HashSet<Incarnation> downed = [];
+    private readonly List<(IActorRef Asker, TimeSpan At)> pendingChecks = [];
+    private IActorRef? deregisterReplyTo;
+    private long heartbeatCount;
+    private bool isPolling;
+    private bool pollAgain;
+    private bool isStoreUnavailable;
+    private bool hasFormedCluster;
+    private bool isShuttingDown;
+    private bool? publishedMode;
+    private long publishedTableNumber;
+    private TimeSpan searchLoggedAt;
 
-    /// <param name="keeper">Passed in, so that its state survives a restart of this actor.</param>
+    /// <param name="coordinator">Passed in, so that its state survives a restart of this actor.</param>
     /// <param name="stableAfter">How long a member must be unreachable before it counts as lost.</param>
     public MembershipActor(
-        ListedNode self, MembershipCoordinator keeper, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
+        ListedNode self, MembershipCoordinator coordinator, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
     {
-        (this.self, this.keeper, this.store, this.effects, this.clock, this.boot) = (self, keeper, store, effects, clock, boot);
+        (this.self, this.coordinator, this.store, this.effects, this.clock, this.boot) = (self, coordinator, store, effects, clock, boot);
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
-        saidAt = Now;
+        searchLoggedAt = Now;
     }
 
     private TimeSpan Now => TimeSpan.FromMilliseconds(boot.Milliseconds);
@@ -65,8 +65,8 @@ internal sealed class MembershipActor : UntypedActor
     protected override void PreStart()
     {
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(Refuses));
-        timer.At(clock.Now());
+        Context.System.EventStream.Subscribe(Self, typeof(SchedulerPortClosed));
+        timer.WakeAt(clock.Now());
     }
 
     protected override void PostStop()
@@ -80,134 +80,134 @@ internal sealed class MembershipActor : UntypedActor
     {
         switch (message)
         {
-            case Wake: Look(); break;
-            case Looked m: OnLooked(m); break;
-            case Written m: OnWritten(m); break;
-            case RevocationsRead m: keeper.NoteRevocations(m.Revoked, Now); Step(); break;
-            case ClusterEvent.IMemberEvent: Step(); break;
-            case ClusterEvent.IClusterDomainEvent m: gossip.Note(m, Now); break;
-            case Refuses m: OnRefusal(m); break;
-            case Confirming m: Sender.Tell(m.Pulse with { Word = keeper.WordOn(m.Pulse.To, Now) }); break;
-            case AskMembership m: Answer(m); break;
-            case AskBelongs: askers.Add((Sender, Now)); LookNow(); break;
-            case RemovalRequested m: keeper.RemoveMembers(m.Nodes, m.Why); LookNow(); break;
-            case Deregister: OnLeft(); break;
+            case Wake: Poll(); break;
+            case PollCompleted m: OnPollCompleted(m); break;
+            case WriteCompleted m: OnWritten(m); break;
+            case RevocationsRead m: coordinator.RecordRevocations(m.Revoked, Now); DecideAndExecute(); break;
+            case ClusterEvent.IMemberEvent: DecideAndExecute(); break;
+            case ClusterEvent.IClusterDomainEvent m: gossip.HandleEvent(m, Now); break;
+            case SchedulerPortClosed m: OnRefusal(m); break;
+            case CompleteLeaseConfirmation m: Sender.Tell(m.Pulse with { Verdict = coordinator.GetLeaseVerdict(m.Pulse.To, Now) }); break;
+            case AskMembership m: AnswerMembershipQuery(m); break;
+            case VerifyMembership: pendingChecks.Add((Sender, Now)); RequestPoll(); break;
+            case RemovalRequested m: coordinator.RemoveMembers(m.Nodes, m.Why); RequestPoll(); break;
+            case Deregister: OnDeregister(); break;
             default: Unhandled(message); break;
         }
     }
 
     // ---- The store
 
-    private void LookNow()
+    private void RequestPoll()
     {
-        lookAgain = true;
-        if (!isLooking) Look();
+        pollAgain = true;
+        if (!isPolling) Poll();
     }
 
-    private void Look()
+    private void Poll()
     {
-        if (isLooking || hasEnded) return;
-        (isLooking, lookAgain) = (true, false);
-        var own = new ListBeat(self, ++beats, keeper.IsMember);
+        if (isPolling || isShuttingDown) return;
+        (isPolling, pollAgain) = (true, false);
+        var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember);
         _ = AskAsync(own).PipeTo(Self);
 
-        async Task<Looked> AskAsync(ListBeat beat)
+        async Task<PollCompleted> AskAsync(StoreHeartbeat beat)
         {
             var asked = Now;
             try
             {
-                using var patience = new CancellationTokenSource(StoreAnswersWithin, clock);
-                var stored = await store.LookAsync(beat, patience.Token).WaitAsync(StoreAnswersWithin, clock);
-                return new Looked(new MembershipObservation(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
+                using var timeout = new CancellationTokenSource(StoreTimeout, clock);
+                var stored = await store.HeartbeatAndReadAsync(beat, timeout.Token).WaitAsync(StoreTimeout, clock);
+                return new PollCompleted(new MembershipObservation(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
             }
             catch (Exception e)
             {
-                return new Looked(null, e);
+                return new PollCompleted(null, e);
             }
         }
     }
 
-    private void OnLooked(Looked looked)
+    private void OnPollCompleted(PollCompleted looked)
     {
-        isLooking = false;
-        if (looked.Look?.Took > MembershipCoordinator.StoreTimeout)
+        isPolling = false;
+        if (looked.Observation?.Duration > MembershipCoordinator.StoreTimeout)
         {
-            lookAgain = true;
+            pollAgain = true;
         }
-        else if (looked.Look is { } look)
+        else if (looked.Observation is { } look)
         {
-            if (isAway) log.Info("The membership table in {0} is readable again.", store.Where);
-            isAway = false;
-            keeper.Note(look);
-            Step();
+            if (isStoreUnavailable) log.Info("The membership table in {0} is readable again.", store.Description);
+            isStoreUnavailable = false;
+            coordinator.RecordObservation(look);
+            DecideAndExecute();
             CertifyDeaths();
-            Reply(look);
+            AnswerPendingChecks(look);
         }
-        else if (!isAway)
+        else if (!isStoreUnavailable)
         {
-            isAway = true;
-            log.Warning("Cannot read the membership table in {0}, so no nodes will be downed: {1}", store.Where, looked.Cause!.Message);
+            isStoreUnavailable = true;
+            log.Warning("Cannot read the membership table in {0}, so no nodes will be downed: {1}", store.Description, looked.Cause!.Message);
         }
 
-        if (lookAgain) Look();
-        else timer.At(clock.Now() + (keeper.IsBusy || refusing.Count > 0 || cluster.State.Unreachable.Count > 0 ? WhenBusy : Apart));
+        if (pollAgain) Poll();
+        else timer.WakeAt(clock.Now() + (coordinator.IsBusy || portRefusals.Count > 0 || cluster.State.Unreachable.Count > 0 ? BusyPollInterval : PollInterval));
     }
 
-    private void Write(MembershipStep.Write step)
+    private void WriteTable(MembershipStep.Write step)
     {
         _ = AskAsync().PipeTo(Self);
 
-        async Task<Written> AskAsync()
+        async Task<WriteCompleted> AskAsync()
         {
             try
             {
-                using var patience = new CancellationTokenSource(StoreAnswersWithin, clock);
-                return new Written(await store.TryReplaceAsync(step.Next, step.Forgotten, patience.Token).WaitAsync(StoreAnswersWithin, clock));
+                using var timeout = new CancellationTokenSource(StoreTimeout, clock);
+                return new WriteCompleted(await store.TryReplaceAsync(step.Next, step.ExpiredHeartbeats, timeout.Token).WaitAsync(StoreTimeout, clock));
             }
             catch (Exception)
             {
                 // The write may still have succeeded. The next poll will show.
-                return new Written(null);
+                return new WriteCompleted(null);
             }
         }
     }
 
-    private void OnWritten(Written written)
+    private void OnWritten(WriteCompleted written)
     {
-        keeper.NoteWritten(written.IsStored);
-        LookNow();
+        coordinator.RecordWriteResult(written.IsStored);
+        RequestPoll();
     }
 
     // ---- Executing decisions
 
-    private void Step()
+    private void DecideAndExecute()
     {
-        if (hasEnded) return;
-        keeper.Note(leaver is null ? gossip.Read(Now) : GossipView.None, Now);
-        foreach (var step in keeper.Decide(Now, clock.Now()))
+        if (isShuttingDown) return;
+        coordinator.RecordGossip(deregisterReplyTo is null ? gossip.Read(Now) : GossipView.None, Now);
+        foreach (var step in coordinator.Decide(Now, clock.Now()))
         {
             switch (step)
             {
-                case MembershipStep.Write x: Write(x); break;
+                case MembershipStep.Write x: WriteTable(x); break;
                 case MembershipStep.RemoveMembers x: RemoveMembers(x); break;
                 case MembershipStep.Join x: Join(x); break;
-                case MembershipStep.Begin x: Begin(x.Why); break;
+                case MembershipStep.FoundCluster x: FormCluster(x.Why); break;
                 case MembershipStep.ReadRevocations: _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read)); break;
-                case MembershipStep.End x: End(x); break;
+                case MembershipStep.StopProcess x: ShutDownNode(x); break;
                 default: throw new InvalidOperationException($"Unknown step {step.GetType().Name}.");
             }
         }
 
-        Tell();
-        SayIfAlone();
+        PublishChanges();
+        ReportIfNotMember();
     }
 
     private void RemoveMembers(MembershipStep.RemoveMembers step)
     {
         foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))))
         {
-            if (takenOut.Add(ProcessOf(member))) log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
-            NodeRemoval.Remove(cluster, member, hasCrashed: refusing.ContainsKey(ProcessOf(member)));
+            if (downed.Add(ProcessOf(member))) log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
+            NodeRemoval.Remove(cluster, member, hasCrashed: portRefusals.ContainsKey(ProcessOf(member)));
         }
     }
 
@@ -218,88 +218,88 @@ internal sealed class MembershipActor : UntypedActor
     }
 
     // The coordinator repeats this step until gossip shows the new cluster.
-    private void Begin(string why)
+    private void FormCluster(string why)
     {
-        if (hasBegun) return;
-        hasBegun = true;
+        if (hasFormedCluster) return;
+        hasFormedCluster = true;
         log.Info("Forming a new cluster because {0}.", why);
         cluster.Join(cluster.SelfAddress);
     }
 
-    private void End(MembershipStep.End step)
+    private void ShutDownNode(MembershipStep.StopProcess step)
     {
-        hasEnded = true;
+        isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", step.Why);
         if (step.StoreRolledBack) effects.RecordRollback();
-        ShutdownCause.Of(Context.System).Reason = step.Why;
+        ShutdownCause.For(Context.System).Reason = step.Why;
         // A member downs itself through gossip, which informs any reachable members.
-        if (keeper.IsMember) NodeRemoval.RemoveSelf(cluster);
+        if (coordinator.IsMember) NodeRemoval.RemoveSelf(cluster);
         else _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
     // ---- Other actors on this node
 
-    private void Tell()
+    private void PublishChanges()
     {
-        if (rules != keeper.Rules) Context.System.EventStream.Publish(new MembershipMode((rules = keeper.Rules).Value));
-        if (keeper.List is not { } list || list.Number == told) return;
-        told = list.Number;
+        if (publishedMode != coordinator.IsTableAuthoritative) Context.System.EventStream.Publish(new MembershipMode((publishedMode = coordinator.IsTableAuthoritative).Value));
+        if (coordinator.List is not { } list || list.Number == publishedTableNumber) return;
+        publishedTableNumber = list.Number;
         Context.System.EventStream.Publish(list);
     }
 
-    private void Reply(MembershipObservation look)
+    private void AnswerPendingChecks(MembershipObservation look)
     {
-        if (hasEnded || (keeper.List is { } list && !list.Has(self.Process))) return;
-        foreach (var (asker, _) in askers.Where(a => a.At <= look.StartedAt)) asker.Tell(new Belongs(keeper.List));
-        askers.RemoveAll(a => a.At <= look.StartedAt);
+        if (isShuttingDown || (coordinator.List is { } list && !list.Contains(self.Process))) return;
+        foreach (var (asker, _) in pendingChecks.Where(a => a.At <= look.StartedAt)) asker.Tell(new MembershipVerified(coordinator.List));
+        pendingChecks.RemoveAll(a => a.At <= look.StartedAt);
     }
 
-    private void OnRefusal(Refuses refusal)
+    private void OnRefusal(SchedulerPortClosed refusal)
     {
-        refusing.TryAdd(refusal.Node, (Now, refusal.StoppedBy));
-        keeper.NoteRefusal(refusal.Node, refusal.IsCertain, Now);
-        LookNow();
+        portRefusals.TryAdd(refusal.Node, (Now, refusal.StoppedBy));
+        coordinator.RecordRefusal(refusal.Node, refusal.IsCertain, Now);
+        RequestPoll();
     }
 
     private void CertifyDeaths()
     {
-        foreach (var (process, refusal) in refusing)
+        foreach (var (process, refusal) in portRefusals)
         {
-            if (keeper.StandsStill(process, refusal.Since, DeadAfter)) CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
-            else if (Now - refusal.Since < SayAgainAfter) continue;
-            refusing.Remove(process);
+            if (coordinator.IsHeartbeatStalled(process, refusal.Since, DeadAfter)) CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
+            else if (Now - refusal.Since < RepeatInterval) continue;
+            portRefusals.Remove(process);
         }
     }
 
-    private void Answer(AskMembership asked)
+    private void AnswerMembershipQuery(AskMembership asked)
     {
-        if (!keeper.IsMember || hasEnded || keeper.List is not { } list || !list.Has(self.Process)) return;
+        if (!coordinator.IsMember || isShuttingDown || coordinator.List is not { } list || !list.Contains(self.Process)) return;
         Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => ProcessOf(m) == asked.From)));
     }
 
-    private void OnLeft()
+    private void OnDeregister()
     {
-        leaver = Sender;
-        keeper.HasLeft();
-        LookNow();
+        deregisterReplyTo = Sender;
+        coordinator.MarkLeft();
+        RequestPoll();
     }
 
-    private void SayIfAlone()
+    private void ReportIfNotMember()
     {
-        if (leaver is not null && keeper.List?.Has(self.Process) != true) leaver.Tell(new Deregistered());
-        if (keeper.IsMember || leaver is not null || Now - saidAt < SayAgainAfter) return;
-        saidAt = Now;
-        var listed = string.Join(", ", (keeper.List?.Members ?? []).Select(m => m.Name));
-        log.Info("Looking for the cluster in the membership table in {0}, which lists {1}.", store.Where, listed.Length == 0 ? "no nodes" : listed);
+        if (deregisterReplyTo is not null && coordinator.List?.Contains(self.Process) != true) deregisterReplyTo.Tell(new Deregistered());
+        if (coordinator.IsMember || deregisterReplyTo is not null || Now - searchLoggedAt < RepeatInterval) return;
+        searchLoggedAt = Now;
+        var listed = string.Join(", ", (coordinator.List?.Members ?? []).Select(m => m.Name));
+        log.Info("Looking for the cluster in the membership table in {0}, which lists {1}.", store.Description, listed.Length == 0 ? "no nodes" : listed);
     }
 
     private static ActorSelection CrashDetector => Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}");
 
     private Address AddressAt(string hostAndPort) => ClusterPeers.AddressAt(cluster.SelfAddress, hostAndPort);
 
-    private sealed record Looked(MembershipObservation? Look, Exception? Cause);
+    private sealed record PollCompleted(MembershipObservation? Observation, Exception? Cause);
 
-    private sealed record Written(bool? IsStored);
+    private sealed record WriteCompleted(bool? IsStored);
 
     private sealed record RevocationsRead(RevokedNodes? Revoked);
 }

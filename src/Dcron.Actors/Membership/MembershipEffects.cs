@@ -18,9 +18,9 @@ internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust, Ro
         try
         {
             var stored = await StoredTrust.ReadAsync(system);
-            var revoked = RevokedNodes.Of(trust.Present, stored);
+            var revoked = RevokedNodes.FromTrust(trust.Current, stored);
             // The process then exits as a revoked node, which its service manager does not restart.
-            if (revoked.IncludesSelf) trust.Replace(trust.Present with { Cluster = RevokedNodes.Latest(trust.Present.Cluster, stored) });
+            if (revoked.IncludesSelf) trust.Replace(trust.Current with { Cluster = RevokedNodes.Latest(trust.Current.Cluster, stored) });
             hasWarned = false;
             return revoked;
         }

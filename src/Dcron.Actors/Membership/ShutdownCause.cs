@@ -9,7 +9,7 @@ public sealed class ShutdownCause : IExtension
     public string? Reason { get; internal set; }
 
     /// <summary>Call it before the system terminates.</summary>
-    public static ShutdownCause Of(ActorSystem system) => system.WithExtension<ShutdownCause, Id>();
+    public static ShutdownCause For(ActorSystem system) => system.WithExtension<ShutdownCause, Id>();
 
     public sealed class Id : ExtensionIdProvider<ShutdownCause>
     {

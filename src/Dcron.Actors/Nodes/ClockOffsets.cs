@@ -5,7 +5,7 @@ namespace Dcron.Actors.Nodes;
 /// <summary>Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's clock look slow, never fast, so the highest recent sample is the most accurate.</summary>
 internal sealed class ClockOffsets
 {
-    private const int Kept = 5;
+    private const int MaxSamples = 5;
 
     private readonly Dictionary<Incarnation, Queue<TimeSpan>> measured = [];
     private readonly HashSet<Incarnation> warned = [];
@@ -13,16 +13,16 @@ internal sealed class ClockOffsets
     /// <summary>Adds a sample and returns the best estimate.</summary>
     public TimeSpan Add(Incarnation node, TimeSpan offset)
     {
-        if (!measured.TryGetValue(node, out var last)) measured[node] = last = new Queue<TimeSpan>(Kept);
-        if (last.Count == Kept) last.Dequeue();
+        if (!measured.TryGetValue(node, out var last)) measured[node] = last = new Queue<TimeSpan>(MaxSamples);
+        if (last.Count == MaxSamples) last.Dequeue();
         last.Enqueue(offset);
         return last.Max();
     }
 
     /// <summary>True once each time that the offset exceeds the limit, provided there are enough samples.</summary>
-    public bool IsNewsOf(Incarnation node, TimeSpan offset)
+    public bool ShouldWarn(Incarnation node, TimeSpan offset)
     {
-        if (offset.Duration() <= NodeView.WorstClock)
+        if (offset.Duration() <= NodeView.MaxClockOffset)
         {
             warned.Remove(node);
             return false;
@@ -30,7 +30,7 @@ internal sealed class ClockOffsets
 
         // After this node was frozen, queued pulses arrive together, each a second less late than the previous one. Ignore such scattered samples.
         var last = measured[node];
-        return last.Count == Kept && last.Max() - last.Min() <= NodeView.WorstClock && warned.Add(node);
+        return last.Count == MaxSamples && last.Max() - last.Min() <= NodeView.MaxClockOffset && warned.Add(node);
     }
 
     public void Forget(Incarnation node)

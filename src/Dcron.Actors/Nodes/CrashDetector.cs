@@ -13,9 +13,9 @@ namespace Dcron.Actors.Nodes;
 internal sealed class CrashDetector : UntypedActor
 {
     // Error margins of a clock offset, in order: drift since the measurement plus rounding to milliseconds, an unknown round-trip time, and no measurement at all.
-    private static readonly TimeSpan Drift = TimeSpan.FromMilliseconds(5);
-    private static readonly TimeSpan UnknownWay = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan Unmeasured = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DriftMargin = TimeSpan.FromMilliseconds(5);
+    private static readonly TimeSpan UnknownLatencyMargin = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan UnmeasuredMargin = TimeSpan.FromSeconds(1);
 
     private readonly IPortProbe? probe;
     private readonly TimeProvider clock;
@@ -25,7 +25,7 @@ internal sealed class CrashDetector : UntypedActor
     private readonly Dictionary<Incarnation, NodeClock> clocks = [];
     private readonly HashSet<UniqueAddress> probing = [];
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private bool listRules;
+    private bool tableDecides;
 
     /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count then.</param>
     public CrashDetector(IPortProbe? probe, TimeProvider clock)
@@ -48,27 +48,27 @@ internal sealed class CrashDetector : UntypedActor
     {
         switch (message)
         {
-            case AssociationEvent m: Suspect(m.RemoteAddress); break;
+            case AssociationEvent m: ProbeMember(m.RemoteAddress); break;
             case Probed m: OnProbed(m); break;
             case PortRefused when probe is null: break;
-            case PortRefused m: Count(m); break;
-            case DrainNotice { StoppedBy: { } stoppedBy } m: NoteStop(m.From, stoppedBy); break;
+            case PortRefused m: CountVote(m); break;
+            case DrainNotice { StoppedBy: { } stoppedBy } m: OnStopReported(m.From, stoppedBy); break;
             case AskDead: foreach (var dead in votes.Dead) Sender.Tell(dead); break;
-            case NodeClock m: Note(m); break;
-            case MembershipMode m: listRules = m.Holds; break;
-            case NodeDied m: Certify(m); break;
+            case NodeClock m: RecordClock(m); break;
+            case MembershipMode m: tableDecides = m.TableDecides; break;
+            case NodeDied m: DeclareDead(m); break;
             default: Unhandled(message); break;
         }
     }
 
     // Former members leave entries behind, so clear the map when it far outgrows the cluster.
-    private void Note(NodeClock measured)
+    private void RecordClock(NodeClock measured)
     {
         if (clocks.Count > 2 * cluster.State.Members.Count + 20) clocks.Clear();
         clocks[measured.Node] = measured;
     }
 
-    private void Suspect(Address address)
+    private void ProbeMember(Address address)
     {
         // Ignore leaving members: a graceful shutdown closes the port before the member is removed.
         var member = cluster.State.Members.FirstOrDefault(m => m.Address == address && m.Status is MemberStatus.Up or MemberStatus.WeaklyUp or MemberStatus.Joining);
@@ -82,47 +82,47 @@ internal sealed class CrashDetector : UntypedActor
         probing.Remove(probed.Member);
         if (probed.RefusedSince is not { } since) return;
         var of = new Incarnation(probed.Member.Uid);
-        var stoppedBy = StoppedBy(since, clocks.GetValueOrDefault(of));
-        if (listRules && IsScheduler(of)) Context.System.EventStream.Publish(new Refuses(of, IsCertain: false, stoppedBy));
+        var stoppedBy = EstimateStopTime(since, clocks.GetValueOrDefault(of));
+        if (tableDecides && IsScheduler(of)) Context.System.EventStream.Publish(new SchedulerPortClosed(of, IsCertain: false, stoppedBy));
         foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
             Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName).Tell(new PortRefused(of, self, stoppedBy));
     }
 
     /// <summary>Upper bound of the node's own clock at the moment its port was first found closed.</summary>
-    internal static DateTimeOffset StoppedBy(DateTimeOffset since, NodeClock? measured) =>
-        since + (measured is null ? Unmeasured : MostAhead(measured) + Drift);
+    internal static DateTimeOffset EstimateStopTime(DateTimeOffset since, NodeClock? measured) =>
+        since + (measured is null ? UnmeasuredMargin : MaxClockLead(measured) + DriftMargin);
 
     // Without a round-trip time, a pulse's delay is unknown. Mistaking it for a slow clock would date the crash before the node's last starts.
-    private static TimeSpan MostAhead(NodeClock measured) =>
-        measured.Offset + measured.RoundTrip ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownWay;
+    private static TimeSpan MaxClockLead(NodeClock measured) =>
+        measured.Offset + measured.RoundTrip ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownLatencyMargin;
 
-    private void Count(PortRefused vote)
+    private void CountVote(PortRefused vote)
     {
         var members = ActiveMembers().ToList();
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler));
         if (votes.Add(vote, [.. schedulers.Select(ProcessOf)], [.. members.Select(ProcessOf)], clock.Now()) is not { } died) return;
-        if (listRules && IsScheduler(died.Node))
+        if (tableDecides && IsScheduler(died.Node))
         {
-            Context.System.EventStream.Publish(new Refuses(died.Node, IsCertain: true, died.StoppedBy));
+            Context.System.EventStream.Publish(new SchedulerPortClosed(died.Node, IsCertain: true, died.StoppedBy));
             return;
         }
 
-        Certify(died);
+        DeclareDead(died);
         if (cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member || member.Status == MemberStatus.Down) return;
         log.Warning(
             "Node {0} has crashed: its connections were lost, and a majority of scheduler nodes find its port closed. Downing it.", NameOf(member));
         NodeRemoval.Remove(cluster, member, hasCrashed: true);
     }
 
-    private void NoteStop(Incarnation node, DateTimeOffset stoppedBy)
+    private void OnStopReported(Incarnation node, DateTimeOffset stoppedBy)
     {
         log.Debug("Executor process {0} is leaving and started nothing after {1:O}.", node, stoppedBy);
-        Certify(new NodeDied(node, stoppedBy));
+        DeclareDead(new NodeDied(node, stoppedBy));
     }
 
-    private void Certify(NodeDied died)
+    private void DeclareDead(NodeDied died)
     {
-        votes.Certify(died);
+        votes.RecordDeath(died);
         Context.System.EventStream.Publish(died);
     }
 

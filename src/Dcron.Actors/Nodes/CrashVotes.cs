@@ -7,9 +7,9 @@ namespace Dcron.Actors.Nodes;
 internal sealed class CrashVotes
 {
     /// <summary>Nodes that see the same connection break report it within a second of each other.</summary>
-    public static readonly TimeSpan Counts = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan VoteLifetime = TimeSpan.FromSeconds(5);
 
-    private const int Remembered = 20;
+    private const int MaxRememberedDeaths = 20;
 
     private readonly Dictionary<(Incarnation Of, Incarnation By), (DateTimeOffset At, DateTimeOffset? StoppedBy)> votes = [];
     private readonly Queue<NodeDied> dead = new();
@@ -24,7 +24,7 @@ internal sealed class CrashVotes
     {
         if (vote.Of == vote.By || dead.Any(d => d.Node == vote.Of)) return null;
         foreach (var (id, old) in votes)
-            if (now - old.At >= Counts) votes.Remove(id);
+            if (now - old.At >= VoteLifetime) votes.Remove(id);
         votes[(vote.Of, vote.By)] = (now, vote.StoppedBy);
         var voters = members.Where(m => votes.ContainsKey((vote.Of, m))).ToList();
         if (schedulers.Count(voters.Contains) * 2 <= schedulers.Count && voters.Count * 2 <= members.Count) return null;
@@ -33,10 +33,10 @@ internal sealed class CrashVotes
         return new NodeDied(vote.Of, LatestOf([.. (measured.Count > 0 ? measured : voters).Select(s => votes[(vote.Of, s)].StoppedBy)]));
     }
 
-    public void Certify(NodeDied died)
+    public void RecordDeath(NodeDied died)
     {
         dead.Enqueue(died);
-        if (dead.Count > Remembered) dead.Dequeue();
+        if (dead.Count > MaxRememberedDeaths) dead.Dequeue();
     }
 
     // Each estimate is only as accurate as the voter's clock, so the latest is the safe one.

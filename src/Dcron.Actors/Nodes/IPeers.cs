@@ -20,10 +20,10 @@ public interface IPeers
     IReadOnlyList<ICanTell> Directories();
 
     /// <summary>Node directories that confirm execution leases: those of all scheduler nodes, reachable or not, lowest address first.</summary>
-    IReadOnlyList<ICanTell> Confirmers();
+    IReadOnlyList<ICanTell> LeaseConfirmers();
 
     /// <summary>Node directories of scheduler nodes that are still joining.</summary>
-    IReadOnlyList<ICanTell> Coming() => [];
+    IReadOnlyList<ICanTell> JoiningConfirmers() => [];
 
     /// <summary>The Akka roles of every member.</summary>
     IEnumerable<IReadOnlySet<string>> MemberRoles() => [];
@@ -38,7 +38,7 @@ public interface IPeers
     ICanTell? Executor(string node);
 
     /// <summary>The actor that serves the live output of the named node's executor.</summary>
-    ICanTell? OutputDesk(string node);
+    ICanTell? OutputReader(string node);
 }
 
 /// <summary>Implements <see cref="IPeers"/> from Akka.Cluster's current state.</summary>
@@ -57,54 +57,54 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     private readonly Cluster cluster = Cluster.Get(system);
 
     public IReadOnlyList<ICanTell> Directories() =>
-        [.. Schedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => Actor(m, DirectoryName))];
+        [.. Schedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, DirectoryName))];
 
     public IEnumerable<IReadOnlySet<string>> MemberRoles() => cluster.State.Members.Select(member => member.Roles);
 
-    public IReadOnlyList<ICanTell> Confirmers() =>
-        [.. cluster.State.Members.Where(IsScheduler).OrderBy(m => m.Address, Member.AddressOrdering).Select(m => Actor(m, DirectoryName))];
+    public IReadOnlyList<ICanTell> LeaseConfirmers() =>
+        [.. cluster.State.Members.Where(IsScheduler).OrderBy(m => m.Address, Member.AddressOrdering).Select(m => SelectActor(m, DirectoryName))];
 
-    public IReadOnlyList<ICanTell> Coming() =>
-        [.. cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp).Select(m => Actor(m, DirectoryName))];
+    public IReadOnlyList<ICanTell> JoiningConfirmers() =>
+        [.. cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Joining or MemberStatus.WeaklyUp).Select(m => SelectActor(m, DirectoryName))];
 
     public IReadOnlyList<ICanTell> Histories() =>
-        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).ThenBy(m => m, Member.AgeOrdering).Select(m => Actor(m, HistoryName))];
+        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).ThenBy(m => m, Member.AgeOrdering).Select(m => SelectActor(m, HistoryName))];
 
     public ICanTell? Directory(string node) =>
-        cluster.State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node).Select(m => Actor(m, DirectoryName)).FirstOrDefault() ?? Linked(node);
+        cluster.State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node).Select(m => SelectActor(m, DirectoryName)).FirstOrDefault() ?? RouteViaGateway(node);
 
-    public ICanTell? Executor(string node) => OnExecutor(node, ExecutorName);
+    public ICanTell? Executor(string node) => FindExecutorActor(node, ExecutorName);
 
-    public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{OutputName}");
+    public ICanTell? OutputReader(string node) => FindExecutorActor(node, $"{ExecutorName}/{OutputName}");
 
-    private ICanTell? OnExecutor(string node, string name) => cluster.State.Members
+    private ICanTell? FindExecutorActor(string node, string name) => cluster.State.Members
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
-        .Select(m => Actor(m, name)).FirstOrDefault() ?? Linked(node);
+        .Select(m => SelectActor(m, name)).FirstOrDefault() ?? RouteViaGateway(node);
 
     // Only a gateway knows whether a linked executor with this name exists.
-    private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
+    private ICanTell? RouteViaGateway(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
         ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
         : null;
 
     /// <summary>Gateways of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Gateways() =>
-        [.. Schedulers().Where(m => NodeRoles.KnowsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, GatewayName))];
+        [.. Schedulers().Where(m => NodeRoles.SupportsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => SelectActor(m, GatewayName))];
 
     /// <summary>Audit actors of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Audits() =>
-        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, Audit.AuditActor.Name))];
+        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => SelectActor(m, Audit.AuditActor.Name))];
 
     /// <summary>Watchdogs of all scheduler-role members.</summary>
-    public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => Actor(m, WatchdogName))];
+    public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => SelectActor(m, WatchdogName))];
 
-    public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => Actor(m, CrashDetectorName))];
+    public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => SelectActor(m, CrashDetectorName))];
 
     /// <summary>Whether this node is the oldest scheduler node other than the named one, or the only one.</summary>
-    public bool IsOldestBeside(string node)
+    public bool IsOldestExcept(string node)
     {
         var schedulers = Schedulers().OrderBy(m => m, Member.AgeOrdering).ToList();
-        var spokesman = schedulers.FirstOrDefault(m => NodeRoles.NameOf(m.Roles) != node) ?? schedulers.FirstOrDefault();
-        return spokesman?.UniqueAddress == cluster.SelfUniqueAddress;
+        var oldest = schedulers.FirstOrDefault(m => NodeRoles.NameOf(m.Roles) != node) ?? schedulers.FirstOrDefault();
+        return oldest?.UniqueAddress == cluster.SelfUniqueAddress;
     }
 
     /// <summary>Builds the Akka address of the node at host:port in this cluster.</summary>
@@ -122,5 +122,5 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     private static bool IsScheduler(Member member) => member.HasRole(NodeRoles.Scheduler) && member.Status is MemberStatus.Up or MemberStatus.Leaving;
 
-    private ActorSelection Actor(Member member, string name) => system.ActorSelection($"{new RootActorPath(member.Address)}user/{name}");
+    private ActorSelection SelectActor(Member member, string name) => system.ActorSelection($"{new RootActorPath(member.Address)}user/{name}");
 }

@@ -31,12 +31,12 @@ public sealed class NodeDirectoryActor : UntypedActor
     private readonly Dictionary<Incarnation, Load> loads = [];
     private readonly Dictionary<Incarnation, NodeProfile> profiles = [];
     private readonly ClockOffsets clocks = new();
-    private readonly HashSet<string> disagreementsTold = new(StringComparer.Ordinal);
+    private readonly HashSet<string> loggedDisagreements = new(StringComparer.Ordinal);
     private ImmutableArray<Disagreement> disagreements = [];
     private LinkedNodes linked = new(0, []);
-    private ImmutableArray<NodeView>? linkedShown;
+    private ImmutableArray<NodeView>? cachedLinkedViews;
     private long term;
-    private bool listRules;
+    private bool tableDecides;
     private Drains drains = Drains.None;
 
     /// <param name="membership">The membership actor. Null if this node has none.</param>
@@ -61,42 +61,42 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         switch (message)
         {
-            case PulseRequest m: Confirm(m); break;
-            case ClusterEvent.IMemberEvent m: Note(m); break;
-            case ClusterEvent.UnreachableMember m: NoteUnreachable(m.Member); break;
-            case ClusterEvent.ReachableMember m: NoteReachable(m.Member); break;
+            case PulseRequest m: ConfirmLease(m); break;
+            case ClusterEvent.IMemberEvent m: OnMemberEvent(m); break;
+            case ClusterEvent.UnreachableMember m: OnUnreachable(m.Member); break;
+            case ClusterEvent.ReachableMember m: OnReachable(m.Member); break;
             case TermKnown m: term = Math.Max(term, m.Term); break;
-            case MembershipMode m: listRules = m.Holds; break;
+            case MembershipMode m: tableDecides = m.TableDecides; break;
             case AskTerm: Sender.Tell(new TermKnown(term)); break;
-            case Drains m when m.Term >= drains.Term: (drains, linkedShown) = (m, null); break;
+            case Drains m when m.Term >= drains.Term: (drains, cachedLinkedViews) = (m, null); break;
             case Drains: break; // from an earlier term
-            case AskNodes: Sender.Tell(new NodesShown(Show())); break;
-            case UpdateBatch m: NoteTerm(m); break;
+            case AskNodes: Sender.Tell(new NodesShown(BuildNodeViews())); break;
+            case UpdateBatch m: UpdateTerm(m); break;
             case LeaveCluster m: Leave(m); break;
             case DownNodes m: Down(m); break;
-            case LinkedNodes m: Note(m); break;
-            case MemberReloaded m: Note(m); break;
+            case LinkedNodes m: OnLinkedNodes(m); break;
+            case MemberReloaded m: OnMemberReloaded(m); break;
             case Wake: WarnOfMismatches(); break;
             case SubscribeAck or UnsubscribeAck: break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Confirm(PulseRequest m)
+    private void ConfirmLease(PulseRequest m)
     {
         if (!members.Values.Any(x => x.UniqueAddress.Uid == m.From.Value && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp)) return;
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
-        if (clocks.IsNewsOf(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
+        if (clocks.ShouldWarn(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
         loads[m.From] = new Load(
             m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem, m.CrontabProblem,
             m.MaxRequests, m.RunningRequests);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null) Sender.Tell(pulse);
-        else membership.Forward(new Confirming(pulse));
+        else membership.Forward(new CompleteLeaseConfirmation(pulse));
     }
 
-    private void Note(ClusterEvent.IMemberEvent e)
+    private void OnMemberEvent(ClusterEvent.IMemberEvent e)
     {
         if (e is ClusterEvent.MemberRemoved)
         {
@@ -123,14 +123,14 @@ public sealed class NodeDirectoryActor : UntypedActor
         Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
     }
 
-    private void Note(LinkedNodes told)
+    private void OnLinkedNodes(LinkedNodes update)
     {
         // The gateway reports terms, so the subscription to all job updates is unnecessary.
-        if (linked.Term == 0 && told.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
-        (linked, linkedShown, term) = (told, null, Math.Max(term, told.Term));
+        if (linked.Term == 0 && update.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
+        (linked, cachedLinkedViews, term) = (update, null, Math.Max(term, update.Term));
     }
 
-    private void Note(MemberReloaded news)
+    private void OnMemberReloaded(MemberReloaded news)
     {
         if (news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision || members.Values.All(m => ProcessOf(m) != news.From)) return;
         profiles[news.From] = news.Profile;
@@ -142,31 +142,31 @@ public sealed class NodeDirectoryActor : UntypedActor
     private void CompareSettings()
     {
         disagreements = AgreedSettings.Find(members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.SettingsOf(m.Roles))));
-        mismatchTimer.At(clock.Now() + MismatchGrace);
+        mismatchTimer.WakeAt(clock.Now() + MismatchGrace);
     }
 
     // Each mismatch is logged once while it lasts.
     private void WarnOfMismatches()
     {
         var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);
-        disagreementsTold.IntersectWith(now);
+        loggedDisagreements.IntersectWith(now);
         foreach (var text in now)
-            if (disagreementsTold.Add(text)) log.Warning("Configuration mismatch between nodes: {0}.", text);
+            if (loggedDisagreements.Add(text)) log.Warning("Configuration mismatch between nodes: {0}.", text);
     }
 
-    private void NoteUnreachable(Member member)
+    private void OnUnreachable(Member member)
     {
         if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) is unreachable.", NameOf(member), AddressOf(member.Address));
     }
 
-    private void NoteReachable(Member member)
+    private void OnReachable(Member member)
     {
         if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) is reachable again.", NameOf(member), AddressOf(member.Address));
     }
 
     private bool IsSelf(Member member) => member.UniqueAddress == cluster.SelfUniqueAddress;
 
-    private void NoteTerm(UpdateBatch batch)
+    private void UpdateTerm(UpdateBatch batch)
     {
         foreach (var began in batch.Updates.OfType<Update.TermBegan>()) term = Math.Max(term, began.Term);
     }
@@ -182,7 +182,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     private void Down(DownNodes asked)
     {
         // Downing through gossip alone would leave the nodes in the membership table, which lets them keep starting work.
-        if (membership is null && FindListKeeper(asked.Nodes) is { } keeper)
+        if (membership is null && FindTableWriter(asked.Nodes) is { } keeper)
         {
             Context.ActorSelection(new RootActorPath(keeper.Address) / "user" / ClusterPeers.DirectoryName).Tell(asked, Sender);
             return;
@@ -193,29 +193,29 @@ public sealed class NodeDirectoryActor : UntypedActor
         foreach (var member in dead)
         {
             log.Warning("Node {0} ({1}) is now considered down: {2}.", NameOf(member), AddressOf(member.Address), asked.Why);
-            if (!listRules) NodeRemoval.Remove(cluster, member);
+            if (!tableDecides) NodeRemoval.Remove(cluster, member);
         }
 
-        if (listRules) membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
+        if (tableDecides) membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
         Sender.Tell(new Departing());
     }
 
-    private Member? FindListKeeper(IReadOnlyCollection<string> besides) => members.Values
-        .Where(m => m.Status == MemberStatus.Up && NodeRoles.KeepsList(m.Roles) && !unreachable.Contains(m.Address) && !besides.Contains(NameOf(m)))
+    private Member? FindTableWriter(IReadOnlyCollection<string> excluded) => members.Values
+        .Where(m => m.Status == MemberStatus.Up && NodeRoles.SupportsMembershipTable(m.Roles) && !unreachable.Contains(m.Address) && !excluded.Contains(NameOf(m)))
         .OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
 
     // Only the oldest scheduler node publishes, so that subscribers get each update once.
     private void Publish(Update update)
     {
-        var teller = members.Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up).OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
-        if (teller is not null && IsSelf(teller))
+        var publisher = members.Values.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status == MemberStatus.Up).OrderBy(m => m, Member.AgeOrdering).FirstOrDefault();
+        if (publisher is not null && IsSelf(publisher))
             DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
     }
 
-    private ImmutableArray<NodeView> Show()
+    private ImmutableArray<NodeView> BuildNodeViews()
     {
-        var shown = (linkedShown ??= ShowLinked()).ToList();
-        foreach (var member in members.Values.Select(View))
+        var shown = (cachedLinkedViews ??= BuildLinkedViews()).ToList();
+        foreach (var member in members.Values.Select(BuildMemberView))
         {
             var place = shown.BinarySearch(member, ByName);
             if (place >= 0 && shown[place].IsLinked) shown[place] = member;
@@ -228,20 +228,20 @@ public sealed class NodeDirectoryActor : UntypedActor
     private NodeView WithClash(NodeView node) =>
         linked.Clashes.TryGetValue(node.Name, out var clash) ? node with { Problems = node.Problems.SetItem(NodeProblems.NameClash, clash) } : node;
 
-    private ImmutableArray<NodeView> ShowLinked()
+    private ImmutableArray<NodeView> BuildLinkedViews()
     {
         var drained = drains.Nodes.ToDictionary(drain => drain.Node);
         return [.. linked.Nodes.Select(node => drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node).Order(ByName)];
     }
 
-    private NodeView View(Member member)
+    private NodeView BuildMemberView(Member member)
     {
         var load = loads.GetValueOrDefault(ProcessOf(member));
         var status = unreachable.Contains(member.Address) ? "unreachable" : member.Status.ToString().ToLowerInvariant();
         var name = NameOf(member);
-        var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.OfNode(name)).ToList();
+        var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.DescribeForNode(name)).ToList();
         return new NodeView(
-            name, AddressOf(member.Address), NodeRoles.PartsOf(member.Roles), ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles), status,
+            name, AddressOf(member.Address), NodeRoles.RolesOf(member.Roles), ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles), status,
             load?.Armed, load?.Running, load?.Queued, load?.ClockOffset) 
         {
             MaxRunning = load?.Capacity is > 0 and var most ? most : null,
@@ -250,7 +250,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             InheritsAllVariables = load is { InheritsAllVariables: true },
             CouldAdopt = load is { CouldAdopt: true },
             Adoptable = load?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(load?.ShimProblem, ProfileOf(member), load?.CrontabProblem),
+            Problems = NodeProblems.Create(load?.ShimProblem, ProfileOf(member), load?.CrontabProblem),
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,

@@ -14,7 +14,7 @@ namespace Dcron.Actors.Nodes;
 internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
 {
     private readonly Cluster cluster = Cluster.Get(Context.System);
-    private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.Of(Context.System).Profile;
+    private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.For(Context.System).Profile;
     private readonly WakeTimer timer = new(clock, Context.Self);
     private IDisposable? subscription;
 
@@ -36,10 +36,10 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
         var (news, state) = (new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current), cluster.State);
         foreach (var member in state.Members.Except(state.Unreachable).Where(IsRecipient))
             Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(news);
-        timer.At(clock.Now().AddSeconds(1));
+        timer.WakeAt(clock.Now().AddSeconds(1));
     }
 
     // Scheduler nodes serve the node list, and every member compares the scheduler nodes' settings.
-    private bool IsRecipient(Member member) => NodeRoles.KnowsProfiles(member.Roles)
+    private bool IsRecipient(Member member) => NodeRoles.SupportsProfiles(member.Roles)
         && (member.HasRole(NodeRoles.Scheduler) || cluster.SelfRoles.Contains(NodeRoles.Scheduler) || member.Address == cluster.SelfAddress);
 }

@@ -13,16 +13,16 @@ namespace Dcron.Actors.Nodes;
 /// <param name="stableAfter">How long reachability must stay unchanged before a decision.</param>
 internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : UntypedActor, IWithTimers
 {
-    private const string Stable = "stable";
-    private const string Overdue = "overdue";
+    private const string StableTimerKey = "stable";
+    private const string OverdueTimerKey = "overdue";
 
     // If reachability keeps changing, decide after this many stable-after periods, from the reports that have persisted.
     private const int MaxWaits = 3;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly IScheduler clock = Context.System.Scheduler;
-    private readonly ReachabilityTracker hearing = new();
-    private bool listRules;
+    private readonly ReachabilityTracker reachability = new();
+    private bool tableDecides;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
@@ -42,46 +42,46 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     {
         switch (message)
         {
-            case ClusterEvent.IMemberEvent: Wait(); break;
-            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now: Note(now); break;
+            case ClusterEvent.IMemberEvent: ScheduleDecision(); break;
+            case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now: OnReachabilityChanged(now); break;
             case ClusterEvent.IClusterDomainEvent: break;
-            case Due: Decide(); break;
-            case MembershipMode m: listRules = m.Holds; break;
+            case DecisionDue: Decide(); break;
+            case MembershipMode m: tableDecides = m.TableDecides; break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Note(IReadOnlyList<Unheard> now)
+    private void OnReachabilityChanged(IReadOnlyList<UnreachablePair> reports)
     {
-        hearing.Note(now, clock.MonotonicClock);
-        Wait();
+        reachability.Update(reports, clock.MonotonicClock);
+        ScheduleDecision();
     }
 
-    private void Wait()
+    private void ScheduleDecision()
     {
-        if (hearing.IsGood)
+        if (reachability.AllReachable)
         {
             Timers.CancelAll();
             return;
         }
 
-        Timers.StartSingleTimer(Stable, Due.Instance, stableAfter);
-        if (!Timers.IsTimerActive(Overdue)) Timers.StartSingleTimer(Overdue, Due.Instance, MaxWaits * stableAfter);
+        Timers.StartSingleTimer(StableTimerKey, DecisionDue.Instance, stableAfter);
+        if (!Timers.IsTimerActive(OverdueTimerKey)) Timers.StartSingleTimer(OverdueTimerKey, DecisionDue.Instance, MaxWaits * stableAfter);
     }
 
     private void Decide()
     {
         Timers.CancelAll();
-        Wait();
-        var members = ReachabilityTracker.Concerned(cluster);
-        if (members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self || LeavesItToTheList(self, members)) return;
-        var lasting = hearing.Lasting(stableAfter, clock.MonotonicClock);
-        var survivors = Survivors.Of(members.ConvertAll(ReachabilityTracker.Voter), lasting, cluster.Settings.MonitoredByNrOfMembers);
+        ScheduleDecision();
+        var members = ReachabilityTracker.GetRelevantMembers(cluster);
+        if (members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self || DefersToMembershipTable(self, members)) return;
+        var lasting = reachability.GetPersistent(stableAfter, clock.MonotonicClock);
+        var survivors = Survivors.Find(members.ConvertAll(ReachabilityTracker.ToVoter), lasting, cluster.Settings.MonitoredByNrOfMembers);
         if (!survivors.Contains(self.UniqueAddress))
         {
             log.Warning("This node is shutting down because {0}. Connectivity: {1}.",
                 survivors.IsEmpty ? "no side of the network partition has a quorum" : "a quorum of scheduler nodes is continuing without it",
-                Told(members, lasting));
+                DescribeConnectivity(members, lasting));
             NodeRemoval.RemoveSelf(cluster);
         }
         else if (self.HasRole(NodeRoles.Scheduler))
@@ -89,30 +89,30 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
             foreach (var member in members.Where(m => !survivors.Contains(m.UniqueAddress)))
             {
                 log.Warning("Node {0} was downed because of a network partition between it and other nodes. Connectivity: {1}.",
-                    NameOf(member), Told(members, lasting));
+                    NameOf(member), DescribeConnectivity(members, lasting));
                 NodeRemoval.Remove(cluster, member);
             }
         }
     }
 
     // Other nodes cannot read the membership table, but can tell from the roles whether the scheduler nodes use it.
-    private bool LeavesItToTheList(Member self, List<Member> members)
+    private bool DefersToMembershipTable(Member self, List<Member> members)
     {
-        if (self.HasRole(NodeRoles.Scheduler)) return listRules;
+        if (self.HasRole(NodeRoles.Scheduler)) return tableDecides;
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
-        if (schedulers.Count > 0) listRules = schedulers.TrueForAll(m => NodeRoles.KeepsList(m.Roles));
-        return listRules;
+        if (schedulers.Count > 0) tableDecides = schedulers.TrueForAll(m => NodeRoles.SupportsMembershipTable(m.Roles));
+        return tableDecides;
     }
 
-    private static string Told(List<Member> members, List<Unheard> unheard)
+    private static string DescribeConnectivity(List<Member> members, List<UnreachablePair> unheard)
     {
         var names = members.ToDictionary(m => m.UniqueAddress, NameOf);
-        return string.Join("; ", unheard.Where(u => names.ContainsKey(u.By) && names.ContainsKey(u.Of)).GroupBy(u => names[u.By], u => names[u.Of])
+        return string.Join("; ", unheard.Where(u => names.ContainsKey(u.Observer) && names.ContainsKey(u.Subject)).GroupBy(u => names[u.Observer], u => names[u.Subject])
             .Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}"));
     }
 
-    private sealed class Due : INoSerializationVerificationNeeded
+    private sealed class DecisionDue : INoSerializationVerificationNeeded
     {
-        public static readonly Due Instance = new();
+        public static readonly DecisionDue Instance = new();
     }
 }

@@ -13,11 +13,11 @@ internal sealed class PendingNotifications
     // Resend, because a restarted notifier has lost its queue.
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromMinutes(1);
 
-    private readonly OrderedDictionary<ExecutionId, OwedEnd> owed = [];
+    private readonly OrderedDictionary<ExecutionId, OwedEnd> pending = [];
     private readonly List<OwedEnd> unsent = [];
 
     /// <summary>Oldest first.</summary>
-    public ImmutableArray<OwedEnd> All => [.. owed.Values];
+    public ImmutableArray<OwedEnd> All => [.. pending.Values];
 
     /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
     public DateTimeOffset? RepeatAt { get; private set; }
@@ -30,17 +30,17 @@ internal sealed class PendingNotifications
     /// <summary>Applies an entry that has been persisted.</summary>
     public void Apply(PartitionEvents entry)
     {
-        if (entry.OwesEnds)
+        if (entry.NeedsNotification)
             foreach (var e in entry.Events.OfType<JobEvent.ExecutionEnded>()) Add(new OwedEnd(e.Execution, e.Outcome, e.At));
-        foreach (var id in entry.EndsTold) owed.Remove(id);
-        if (owed.Count == 0) RepeatAt = null;
+        foreach (var id in entry.SettledNotifications) pending.Remove(id);
+        if (pending.Count == 0) RepeatAt = null;
     }
 
     /// <summary>Returns the results to send now: the unsent ones, or all of them if a resend is due.</summary>
-    public ImmutableArray<OwedEnd> Due(DateTimeOffset now)
+    public ImmutableArray<OwedEnd> TakeDue(DateTimeOffset now)
     {
-        if (owed.Count == 0) return [];
-        ImmutableArray<OwedEnd> due = RepeatAt is { } at && now.Reaches(at, RepeatAfter) ? All : [.. unsent.Where(end => owed.ContainsKey(end.Id))];
+        if (pending.Count == 0) return [];
+        ImmutableArray<OwedEnd> due = RepeatAt is { } at && now.HasReached(at, RepeatAfter) ? All : [.. unsent.Where(end => pending.ContainsKey(end.Id))];
         if (!due.IsEmpty) RepeatAt = now + RepeatAfter;
         unsent.Clear();
         return due;
@@ -48,8 +48,8 @@ internal sealed class PendingNotifications
 
     private void Add(OwedEnd end)
     {
-        if (!owed.TryAdd(end.Id, end)) return;
+        if (!pending.TryAdd(end.Id, end)) return;
         unsent.Add(end);
-        if (owed.Count > Max) owed.RemoveAt(0);
+        if (pending.Count > Max) pending.RemoveAt(0);
     }
 }

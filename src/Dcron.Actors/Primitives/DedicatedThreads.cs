@@ -50,7 +50,7 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
 
         private void Work()
         {
-            while (Next() is { } run)
+            while (WaitForNext() is { } run)
             {
                 try
                 {
@@ -64,7 +64,7 @@ internal sealed class DedicatedThreads(Config config, IDispatcherPrerequisites p
             }
         }
 
-        private IRunnable? Next()
+        private IRunnable? WaitForNext()
         {
             lock (waiting)
             {

@@ -5,13 +5,13 @@ internal sealed class PunctualTimer : ITimer
 {
     private readonly object gate = new();
     private readonly TimeProvider clock;
-    private readonly Action ring;
+    private readonly Action callback;
     private long due = long.MaxValue;
     private bool disposed;
 
-    public PunctualTimer(TimeProvider clock, Action ring)
+    public PunctualTimer(TimeProvider clock, Action callback)
     {
-        (this.clock, this.ring) = (clock, ring);
+        (this.clock, this.callback) = (clock, callback);
         new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
     }
 
@@ -46,10 +46,10 @@ internal sealed class PunctualTimer : ITimer
 
     private void Run()
     {
-        while (Wait()) ring();
+        while (WaitUntilDue()) callback();
     }
 
-    private bool Wait()
+    private bool WaitUntilDue()
     {
         lock (gate)
         {

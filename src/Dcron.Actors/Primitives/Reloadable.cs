@@ -15,24 +15,24 @@ public sealed class Reloadable<T>(T initial)
         lock (gate)
         {
             current = value;
-            foreach (var subscription in subscriptions) subscription.Take(value);
+            foreach (var subscription in subscriptions) subscription.OnValue(value);
         }
     }
 
-    /// <summary>Calls <paramref name="take"/> with the current value, and then with each new one, in order.</summary>
-    public IDisposable Subscribe(Action<T> take)
+    /// <summary>Calls <paramref name="onValue"/> with the current value, and then with each new one, in order.</summary>
+    public IDisposable Subscribe(Action<T> onValue)
     {
         lock (gate)
         {
-            take(current);
-            subscriptions.Add(new Subscription(this, take));
+            onValue(current);
+            subscriptions.Add(new Subscription(this, onValue));
             return subscriptions[^1];
         }
     }
 
-    private sealed class Subscription(Reloadable<T> source, Action<T> take) : IDisposable
+    private sealed class Subscription(Reloadable<T> source, Action<T> onValue) : IDisposable
     {
-        public Action<T> Take => take;
+        public Action<T> OnValue => onValue;
 
         public void Dispose()
         {

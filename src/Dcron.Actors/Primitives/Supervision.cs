@@ -6,10 +6,10 @@ namespace Dcron.Actors.Primitives;
 /// <summary>Supervision for actors that stop when their journal fails and must be restarted indefinitely.</summary>
 internal static class Supervision
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MinBackoff = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MaxBackoff = TimeSpan.FromSeconds(10);
 
     /// <summary>Wraps the actor in a supervisor that restarts it with exponential backoff whenever it stops.</summary>
     public static Props Supervised(this Props props) =>
-        BackoffSupervisor.Props(Backoff.OnStop(props, "actor", FirstPause, LongestPause, randomFactor: 0.2, maxNrOfRetries: -1));
+        BackoffSupervisor.Props(Backoff.OnStop(props, "actor", MinBackoff, MaxBackoff, randomFactor: 0.2, maxNrOfRetries: -1));
 }

@@ -22,7 +22,7 @@ internal sealed class WakeTimer : IDisposable
         clock == TimeProvider.System ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender))) : new(clock, actor);
 
     /// <summary>Replaces the pending wake-up. A past time fires at once, and null cancels it.</summary>
-    public void At(DateTimeOffset? when)
+    public void WakeAt(DateTimeOffset? when)
     {
         if (when is not { } instant)
         {

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Projection;
 /// <param name="Until">When the first of its attempts becomes lost.</param>
 public sealed record AwaitedNode(string Name, DateTimeOffset Until, int Attempts)
 {
-    internal static IReadOnlyList<AwaitedNode> In(IEnumerable<ExecutionView> open) =>
+    internal static IReadOnlyList<AwaitedNode> FromExecutions(IEnumerable<ExecutionView> open) =>
     [
         .. open.SelectMany(execution => execution.Attempts).Where(attempt => attempt.AwaitedUntil is not null).GroupBy(attempt => attempt.Id.Node)
             .Select(node => new AwaitedNode(node.Key, node.Min(attempt => attempt.AwaitedUntil!.Value), node.Count()))

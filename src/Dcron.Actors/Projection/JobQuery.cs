@@ -53,22 +53,22 @@ internal sealed class JobFilter(JobQuery query)
 {
     private readonly int state = query.State is null ? -1 : JobView.States.IndexOf(query.State);
     private readonly string[] words = query.Text?.ToLowerInvariant().Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries) ?? [];
-    private readonly string label = query.Label is { } wanted ? JobRow.LineOf(wanted) : "";
+    private readonly string label = query.Label is { } wanted ? JobRow.FormatLabelLine(wanted) : "";
     private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.Outcome, ignoreCase: true, out var word) ? word : null;
 
-    public bool Takes(JobRow row)
+    public bool Matches(JobRow row)
     {
         if (query.State is not null && row.State != state) return false;
         if (query.Outcome is not null && (outcome is null || row.Outcome != outcome)) return false;
-        if (query.Node is { } node && !IsOn(row.Job, node)) return false;
+        if (query.Node is { } node && !HasActiveAttemptOn(row.Job, node)) return false;
         if (query.Where?.Invoke(row.Job) == false) return false;
         foreach (var word in words)
             if (!row.Text.Contains(word, StringComparison.Ordinal)) return false;
         // The lowercase text is a fast prefilter for the exact label check.
-        return query.Label is not { } exact || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsOn(row.Job.Definition));
+        return query.Label is not { } exact || (row.Text.Contains(label, StringComparison.Ordinal) && exact.IsSetOn(row.Job.Definition));
     }
 
-    private static bool IsOn(JobView job, string node)
+    private static bool HasActiveAttemptOn(JobView job, string node)
     {
         foreach (var execution in job.Open)
             foreach (var attempt in execution.Attempts)

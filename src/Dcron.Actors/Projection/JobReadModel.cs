@@ -9,9 +9,9 @@ namespace Dcron.Actors.Projection;
 /// <summary>An immutable snapshot of all jobs, as known to this node.</summary>
 public sealed class JobReadModel
 {
-    public static readonly JobReadModel Empty = Of([], 0, complete: false, staleSince: null);
+    public static readonly JobReadModel Empty = Create([], 0, complete: false, staleSince: null);
 
-    private const int MaxKept = 200;
+    private const int MaxCachedSelections = 200;
 
     private readonly JobRows rows;
 
@@ -22,7 +22,7 @@ public sealed class JobReadModel
     private JobReadModel(
         JobRows rows, ImmutableDictionary<JobId, JobRemains> remains, long version, bool complete, DateTimeOffset? staleSince)
     {
-        (this.rows, Jobs, Remains) = (rows, new ViewsOf(rows), remains);
+        (this.rows, Jobs, Remains) = (rows, new JobViewList(rows), remains);
         (Version, Complete, StaleSince) = (version, complete, staleSince);
     }
 
@@ -44,13 +44,13 @@ public sealed class JobReadModel
     public IReadOnlyList<JobView> Running => running ??= FindRunning();
 
     /// <summary>Nodes with awaited attempts, by name.</summary>
-    public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.In(Open);
+    public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.FromExecutions(Open);
 
     /// <summary>Entries exist only for the few jobs with leftover or unrecorded executions.</summary>
     public ImmutableDictionary<JobId, JobRemains> Remains { get; }
 
     /// <param name="left">Executions of deleted jobs that are still running, if any.</param>
-    public static JobReadModel Of(
+    public static JobReadModel Create(
         IEnumerable<JobView> jobs, long version, bool complete, DateTimeOffset? staleSince, IEnumerable<ExecutionView>? left = null) => new(
         JobRows.Empty.With(jobs.Select(j => KeyValuePair.Create<JobId, JobView?>(j.Definition.Name, j))),
         (left ?? []).GroupBy(open => open.Id.Job).ToImmutableDictionary(job => job.Key, job => new JobRemains([.. job], [])), version, complete, staleSince);
@@ -65,15 +65,15 @@ public sealed class JobReadModel
         new(rows.With(changes), remains, Version + 1, complete, staleSince);
 
     /// <summary>Builds a filtered copy of this version by mapping each block of rows.</summary>
-    internal JobReadModel Through(Func<JobRow[], JobRow[]> see, ImmutableDictionary<JobId, JobRemains> remains) =>
-        new(rows.Through(see), remains, Version, Complete, StaleSince);
+    internal JobReadModel MapBlocks(Func<JobRow[], JobRow[]> map, ImmutableDictionary<JobId, JobRemains> remains) =>
+        new(rows.MapBlocks(map), remains, Version, Complete, StaleSince);
 
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
     /// <summary>The open executions of the named job, even if it is deleted.</summary>
-    public ImmutableArray<ExecutionView> OpenOf(JobId job) => Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
+    public ImmutableArray<ExecutionView> GetOpenExecutions(JobId job) => Find(job)?.Open ?? Remains.GetValueOrDefault(job, JobRemains.None).Left;
 
-    public bool IsOpen(ExecutionId execution) => OpenOf(execution.Job).Any(open => open.Id == execution);
+    public bool IsOpen(ExecutionId execution) => GetOpenExecutions(execution.Job).Any(open => open.Id == execution);
 
     /// <summary>Whether the history's record of the execution may be incomplete, and so does not show its outcome.</summary>
     public bool IsUnsettled(ExecutionId execution) =>
@@ -81,19 +81,19 @@ public sealed class JobReadModel
 
     /// <summary>Unsettled executions due in [from, to), latest first, of one job or (if null) of all jobs.</summary>
     /// <inheritdoc cref="IsUnsettled"/>
-    public ImmutableArray<ExecutionId> Unsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int most)
+    public ImmutableArray<ExecutionId> FindUnsettled(JobId? job, DateTimeOffset from, DateTimeOffset to, int limit)
     {
         // The history has no record of an execution that no node has received yet.
-        var open = (job is { } one ? OpenOf(one) : Open).Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced)).Select(o => o.Id);
+        var open = (job is { } one ? GetOpenExecutions(one) : Open).Where(o => o.Attempts.Any(a => a.State != AttemptState.Unplaced)).Select(o => o.Id);
         var remains = job is null ? Remains.Values : Remains.TryGetValue(job.Value, out var its) ? [its] : [];
-        return [.. open.Concat(remains.SelectMany(r => r.Unrecorded)).Where(id => id.Due >= from && id.Due < to).OrderByDescending(id => id.Due).Take(most)];
+        return [.. open.Concat(remains.SelectMany(r => r.Unrecorded)).Where(id => id.Due >= from && id.Due < to).OrderByDescending(id => id.Due).Take(limit)];
     }
 
     /// <summary>All open executions, including those of deleted jobs.</summary>
-    public IEnumerable<ExecutionView> Open => Jobs.SelectMany(job => job.Open).Concat(Left);
+    public IEnumerable<ExecutionView> Open => Jobs.SelectMany(job => job.Open).Concat(OpenOfDeletedJobs);
 
     /// <summary>Executions of deleted jobs that are still running.</summary>
-    public IEnumerable<ExecutionView> Left => Remains.Values.SelectMany(remains => remains.Left);
+    public IEnumerable<ExecutionView> OpenOfDeletedJobs => Remains.Values.SelectMany(remains => remains.Left);
 
     /// <summary>Returns a page of matching jobs by offset.</summary>
     public JobSelection Select(JobQuery query, int offset, int limit) => Select(query, null, offset, limit);
@@ -105,33 +105,33 @@ public sealed class JobReadModel
     {
         var key = (query, after, offset, limit);
         if (selections.TryGetValue(key, out var known)) return known;
-        var selection = Find(query, after, offset, limit);
-        if (query.Where is null && selections.Count < MaxKept) selections.TryAdd(key, selection);
+        var selection = ComputeSelection(query, after, offset, limit);
+        if (query.Where is null && selections.Count < MaxCachedSelections) selections.TryAdd(key, selection);
         return selection;
     }
 
-    private JobSelection Find(JobQuery query, JobPlace? after, int offset, int limit)
+    private JobSelection ComputeSelection(JobQuery query, JobPlace? after, int offset, int limit)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         ArgumentOutOfRangeException.ThrowIfNegativeOrZero(limit);
         var filter = new JobFilter(query);
         var backwards = query is { Sort: JobSort.Name, Descending: true };
-        Position? behind = after is { } place ? new Position(place.Key, Turned(HalfStepOf(place.Job))) : null;
+        Position? cursor = after is { } place ? new Position(place.Key, InSortDirection(GetDoubledIndex(place.Job))) : null;
         // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one comparison.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
-        var (total, left, index) = (0, 0, -1);
+        var (total, remaining, index) = (0, 0, -1);
         foreach (var block in rows.Blocks)
         {
             foreach (var row in block)
             {
                 index++;
-                if (!filter.Takes(row)) continue;
+                if (!filter.Matches(row)) continue;
                 total++;
-                var key = query.First?.Contains(row.Name) == true ? long.MinValue : row.KeyIn(query.Sort, query.Descending);
-                var position = new Position(key, Turned(2 * index));
-                if (behind is { } b && position.CompareTo(b) >= 0) continue;
-                left++;
+                var key = query.First?.Contains(row.Name) == true ? long.MinValue : row.GetSortKey(query.Sort, query.Descending);
+                var position = new Position(key, InSortDirection(2 * index));
+                if (cursor is { } b && position.CompareTo(b) >= 0) continue;
+                remaining++;
                 if (first.Count < wanted) first.Enqueue(row.Job, position);
                 else first.EnqueueDequeue(row.Job, position);
             }
@@ -139,23 +139,23 @@ public sealed class JobReadModel
 
         var items = new JobView[Math.Max(0, first.Count - offset)];
         for (var i = items.Length - 1; i >= 0; i--) items[i] = first.Dequeue();
-        var more = items.Length > 0 && left > offset + items.Length;
-        return new JobSelection(items, total) { Next = more ? PlaceOf(items[^1], query) : null };
+        var more = items.Length > 0 && remaining > offset + items.Length;
+        return new JobSelection(items, total) { Next = more ? GetCursor(items[^1], query) : null };
 
-        int Turned(int index) => backwards ? -index : index;
+        int InSortDirection(int index) => backwards ? -index : index;
     }
 
-    private static JobPlace PlaceOf(JobView job, JobQuery query) => new(JobRow.Of(job).KeyIn(query.Sort, query.Descending), job.Definition.Name);
+    private static JobPlace GetCursor(JobView job, JobQuery query) => new(JobRow.Create(job).GetSortKey(query.Sort, query.Descending), job.Definition.Name);
 
     // Twice the job's index, so that a missing job gets an odd position between its neighbours.
-    private int HalfStepOf(JobId job) => rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
+    private int GetDoubledIndex(JobId job) => rows.IndexOf(job) is >= 0 and var index ? 2 * index : 2 * ~rows.IndexOf(job) - 1;
 
     private List<JobView> FindRunning()
     {
         var found = new List<JobView>();
         foreach (var block in rows.Blocks)
             foreach (var row in block)
-                if (row.Runs) found.Add(row.Job);
+                if (row.IsRunning) found.Add(row.Job);
         return found;
     }
 
@@ -165,7 +165,7 @@ public sealed class JobReadModel
         public int CompareTo(Position other) => Key != other.Key ? other.Key.CompareTo(Key) : other.Index.CompareTo(Index);
     }
 
-    private sealed class ViewsOf(JobRows rows) : IReadOnlyList<JobView>
+    private sealed class JobViewList(JobRows rows) : IReadOnlyList<JobView>
     {
         public int Count => rows.Count;
 

@@ -7,24 +7,24 @@ namespace Dcron.Actors.Projection;
 /// <summary>Filters a node's read models for a caller with restricted access. Only changed blocks are filtered again.</summary>
 /// <param name="show">Returns the caller's view of a job, or null to hide it. It must not change the fields that lists search and sort by.</param>
 /// <param name="showRemains">Does the same for a job's remains. The second argument is whether the job is visible.</param>
-public sealed class JobReadModelFilter(IJobProjection whole, Func<JobView, JobView?> show, Func<JobRemains, bool, JobRemains?> showRemains) : IJobProjection
+public sealed class JobReadModelFilter(IJobProjection source, Func<JobView, JobView?> show, Func<JobRemains, bool, JobRemains?> showRemains) : IJobProjection
 {
-    private readonly ConditionalWeakTable<JobReadModel, JobReadModel> pictures = [];
+    private readonly ConditionalWeakTable<JobReadModel, JobReadModel> readModels = [];
     private readonly ConditionalWeakTable<JobRow[], JobRow[]> blocks = [];
 
-    public JobReadModel Current => Of(whole.Current);
+    public JobReadModel Current => Filter(source.Current);
 
-    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Of(await whole.NextAsync(seen, cancel));
+    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Filter(await source.NextAsync(seen, cancel));
 
-    public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => Of(await whole.FreshAsync(cancel));
+    public async Task<JobReadModel> FreshAsync(CancellationToken cancel) => Filter(await source.FreshAsync(cancel));
 
-    public async Task<JobReadModel> LatestAsync(CancellationToken cancel) => Of(await whole.LatestAsync(cancel));
+    public async Task<JobReadModel> LatestAsync(CancellationToken cancel) => Filter(await source.LatestAsync(cancel));
 
-    private JobReadModel Of(JobReadModel picture) => pictures.GetValue(picture, all => all.Through(block => blocks.GetValue(block, Show), RemainsOf(all)));
+    private JobReadModel Filter(JobReadModel readModel) => readModels.GetValue(readModel, all => all.MapBlocks(block => blocks.GetValue(block, FilterBlock), FilterRemains(all)));
 
-    private JobRow[] Show(JobRow[] block) => [.. from row in block let job = show(row.Job) where job is not null select row with { Job = job }];
+    private JobRow[] FilterBlock(JobRow[] block) => [.. from row in block let job = show(row.Job) where job is not null select row with { Job = job }];
 
-    private ImmutableDictionary<JobId, JobRemains> RemainsOf(JobReadModel all) => ImmutableDictionary.CreateRange(
+    private ImmutableDictionary<JobId, JobRemains> FilterRemains(JobReadModel all) => ImmutableDictionary.CreateRange(
         from one in all.Remains
         let seen = showRemains(one.Value, all.Find(one.Key) is { } job && show(job) is not null)
         where seen is not null

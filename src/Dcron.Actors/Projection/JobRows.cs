@@ -45,11 +45,11 @@ internal sealed class JobRows
     /// <summary>The job's index, or the bitwise complement of its insertion point if it is missing.</summary>
     public int IndexOf(JobId job)
     {
-        var block = blocks.AsSpan().BinarySearch(new Named(job));
+        var block = blocks.AsSpan().BinarySearch(new NameComparable(job));
         if (block >= 0) return starts[block];
         if (~block == 0) return ~0;
         block = ~block - 1;
-        var at = blocks[block].AsSpan().BinarySearch(new Named(job));
+        var at = blocks[block].AsSpan().BinarySearch(new NameComparable(job));
         return at >= 0 ? starts[block] + at : ~(starts[block] + ~at);
     }
 
@@ -69,13 +69,13 @@ internal sealed class JobRows
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from) changed.Add(block);
             else if (Replace(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced) changed.Add(replaced);
-            else AddTo(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
+            else AddAsBlocks(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
         }
 
         return new JobRows([.. changed]);
     }
 
-    public JobRows Through(Func<JobRow[], JobRow[]> see) => new([.. blocks.Select(see).Where(block => block.Length > 0)]);
+    public JobRows MapBlocks(Func<JobRow[], JobRow[]> map) => new([.. blocks.Select(map).Where(block => block.Length > 0)]);
 
     // Fast path for runs, which are nearly all changes and need one copy of the block. Returns null if a job was added or removed.
     private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
@@ -83,8 +83,8 @@ internal sealed class JobRows
         JobRow[]? copy = null;
         foreach (var (name, job) in changes)
         {
-            if (job is null || rows.AsSpan().BinarySearch(new Named(name)) is not (>= 0 and var at)) return null;
-            (copy ??= [.. rows])[at] = JobRow.Of(job, rows[at]);
+            if (job is null || rows.AsSpan().BinarySearch(new NameComparable(name)) is not (>= 0 and var at)) return null;
+            (copy ??= [.. rows])[at] = JobRow.Create(job, rows[at]);
         }
 
         return copy;
@@ -98,7 +98,7 @@ internal sealed class JobRows
         {
             while (at < rows.Length && rows[at].Name.CompareTo(name) < 0) merged.Add(rows[at++]);
             var before = at < rows.Length && rows[at].Name == name ? rows[at++] : null;
-            if (job is not null) merged.Add(JobRow.Of(job, before));
+            if (job is not null) merged.Add(JobRow.Create(job, before));
         }
 
         merged.AddRange(rows.AsSpan(at));
@@ -106,13 +106,13 @@ internal sealed class JobRows
     }
 
     // Splits an oversized block into half-size blocks, so that each has room to grow.
-    private static void AddTo(List<JobRow[]> blocks, List<JobRow> rows)
+    private static void AddAsBlocks(List<JobRow[]> blocks, List<JobRow> rows)
     {
         if (rows.Count > MaxInBlock) blocks.AddRange(rows.Chunk(MaxInBlock / 2));
         else if (rows.Count > 0) blocks.Add([.. rows]);
     }
 
-    private readonly struct Named(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>
+    private readonly struct NameComparable(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>
     {
         public int CompareTo(JobRow? other) => name.CompareTo(other!.Name);
 

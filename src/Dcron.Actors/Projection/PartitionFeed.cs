@@ -6,19 +6,19 @@ namespace Dcron.Actors.Projection;
 /// <summary>Tracks the stream of updates from one partition and detects gaps in it.</summary>
 internal sealed class PartitionFeed(DateTimeOffset since)
 {
-    private IActorRef? from;
+    private IActorRef? source;
     private long term;
     private long number;
-    private HashSet<JobId> untold = [];
+    private HashSet<JobId> notYetReceived = [];
 
     /// <summary>True after a missed update. Updates are ignored until the stream restarts.</summary>
-    public bool Broken { get; private set; }
+    public bool HasGap { get; private set; }
 
     /// <summary>Whether the partition has sent all of its jobs since the stream last restarted.</summary>
-    public bool Whole { get; private set; }
+    public bool IsComplete { get; private set; }
 
     /// <summary>Whether the partition has sent all of its jobs at least once.</summary>
-    public bool Known { get; private set; }
+    public bool WasEverComplete { get; private set; }
 
     /// <summary>When the last update of a complete stream arrived.</summary>
     public DateTimeOffset LiveAt { get; private set; } = since;
@@ -30,34 +30,34 @@ internal sealed class PartitionFeed(DateTimeOffset since)
 
     /// <param name="known">Lists the partition's jobs in the read model. Called only when the stream restarts.</param>
     /// <returns>The jobs that the update removes. Null if the update must be ignored.</returns>
-    public IReadOnlyCollection<JobId>? Take(JobsUpdate told, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
+    public IReadOnlyCollection<JobId>? Accept(JobsUpdate update, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
     {
         // Ignore late updates from a replaced scheduler.
-        if (told.Term < term) return null;
-        if (told.Number == 1) Begin(told, sender, known());
-        else if (Broken || !sender.Equals(from) || told.Number != number + 1)
+        if (update.Term < term) return null;
+        if (update.Number == 1) Restart(update, sender, known());
+        else if (HasGap || !sender.Equals(source) || update.Number != number + 1)
         {
-            Broken = true;
+            HasGap = true;
             return null;
         }
 
-        (number, Withheld) = (told.Number, told.Withheld);
-        Mark = Math.Max(Mark, told.Mark);
-        if (!Whole) foreach (var job in told.Jobs) untold.Remove(job.Definition.Name);
-        if (!told.Whole) return told.Gone;
+        (number, Withheld) = (update.Number, update.Withheld);
+        Mark = Math.Max(Mark, update.Mark);
+        if (!IsComplete) foreach (var job in update.Jobs) notYetReceived.Remove(job.Definition.Name);
+        if (!update.Whole) return update.Gone;
 
         LiveAt = now;
-        if (Whole) return told.Gone;
-        (Whole, Known) = (true, true);
-        var gone = untold;
-        untold = [];
-        gone.UnionWith(told.Gone);
+        if (IsComplete) return update.Gone;
+        (IsComplete, WasEverComplete) = (true, true);
+        var gone = notYetReceived;
+        notYetReceived = [];
+        gone.UnionWith(update.Gone);
         return gone;
     }
 
-    private void Begin(JobsUpdate told, IActorRef sender, IEnumerable<JobId> known)
+    private void Restart(JobsUpdate update, IActorRef sender, IEnumerable<JobId> known)
     {
-        (from, term, Broken, Whole) = (sender, told.Term, false, false);
-        untold = [.. known];
+        (source, term, HasGap, IsComplete) = (sender, update.Term, false, false);
+        notYetReceived = [.. known];
     }
 }

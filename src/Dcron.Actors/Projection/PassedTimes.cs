@@ -8,22 +8,22 @@ internal sealed class PassedTimes
     private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
 
     /// <param name="before">The job's previous view. Null for a new job.</param>
-    public void Note(JobView job, JobView? before)
+    public void Track(JobView job, JobView? before)
     {
         // Enqueue each due time once, however often the job changes before it.
         if (job.Next.Length > 1 && (before is null || before.Next.IsEmpty || before.Next[0] != job.Next[0])) queue.Enqueue(job.Definition.Name, job.Next[0]);
     }
 
     /// <summary>Returns the jobs whose next due time has passed, with that time removed. The last known due time is kept.</summary>
-    public IEnumerable<JobView> Take(DateTimeOffset now, Func<JobId, JobView?> find)
+    public IEnumerable<JobView> AdvancePassed(DateTimeOffset now, Func<JobId, JobView?> find)
     {
         while (queue.TryPeek(out var name, out var due) && due <= now)
         {
             queue.Dequeue();
             if (find(name) is not { Next.Length: > 1 } job || job.Next[0] > now) continue;
-            var left = job with { Next = job.Next.RemoveAt(0) };
-            Note(left, job);
-            yield return left;
+            var advanced = job with { Next = job.Next.RemoveAt(0) };
+            Track(advanced, job);
+            yield return advanced;
         }
     }
 }

@@ -11,10 +11,10 @@ internal sealed class ProjectionActor : UntypedActor
 {
     public const string Name = "projection";
 
-    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(250), LongestBetween = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Renew = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan RenewSoon = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinPublishInterval = TimeSpan.FromMilliseconds(250), MaxPublishInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FastRenewInterval = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan StaleAfter = TimeSpan.FromSeconds(5);
 
     private readonly JobProjection projection;
     private readonly ICanTell scheduler;
@@ -24,27 +24,27 @@ internal sealed class ProjectionActor : UntypedActor
     private readonly PassedTimes passed = new();
     private PartitionFeed[] feeds = [];
     private ImmutableDictionary<JobId, JobRemains> remains;
-    private JobReadModel picture;
-    private long wanted;
-    private long shownMark;
-    private DateTimeOffset askAt;
-    private DateTimeOffset showAt;
+    private JobReadModel readModel;
+    private long awaitedChange;
+    private long publishedMark;
+    private DateTimeOffset renewAt;
+    private DateTimeOffset publishAt;
 
     public ProjectionActor(JobProjection projection, ICanTell scheduler, TimeProvider clock)
     {
         (this.projection, this.scheduler, this.clock) = (projection, scheduler, clock);
-        picture = projection.Current;
-        remains = picture.Remains;
+        readModel = projection.Current;
+        remains = readModel.Remains;
         timer = new WakeTimer(clock, Self);
     }
 
     protected override void PreStart()
     {
         var self = Self;
-        projection.Wanted = change => self.Tell(new ChangeWanted(change), ActorRefs.NoSender);
+        projection.OnChangeAwaited = change => self.Tell(new ChangeWanted(change), ActorRefs.NoSender);
         // A reader may have started waiting before the callback was set.
-        wanted = projection.Written;
-        Work();
+        awaitedChange = projection.LastChange;
+        RenewAndPublish();
     }
 
     protected override void PostStop() => timer.Dispose();
@@ -53,41 +53,41 @@ internal sealed class ProjectionActor : UntypedActor
     {
         switch (message)
         {
-            case JobsUpdate m: Take(m); break;
-            case ChangeWanted m when m.Change > wanted: (wanted, askAt) = (m.Change, default); break;
+            case JobsUpdate m: HandleUpdate(m); break;
+            case ChangeWanted m when m.Change > awaitedChange: (awaitedChange, renewAt) = (m.Change, default); break;
             case ChangeWanted or Wake: break;
             default: Unhandled(message); return;
         }
 
-        Work();
+        RenewAndPublish();
     }
 
-    private void Take(JobsUpdate told)
+    private void HandleUpdate(JobsUpdate update)
     {
         var now = clock.Now();
-        if (feeds.Length != told.Partitions) feeds = [.. Enumerable.Range(0, told.Partitions).Select(_ => new PartitionFeed(now))];
-        var feed = feeds[told.Partition];
-        var wasBroken = feed.Broken;
-        var gone = feed.Take(told, Sender, () => KnownOf(told), now);
+        if (feeds.Length != update.Partitions) feeds = [.. Enumerable.Range(0, update.Partitions).Select(_ => new PartitionFeed(now))];
+        var feed = feeds[update.Partition];
+        var wasBroken = feed.HasGap;
+        var gone = feed.Accept(update, Sender, () => GetKnownJobs(update), now);
         if (gone is null)
         {
-            if (!wasBroken && feed.Broken) askAt = default;
+            if (!wasBroken && feed.HasGap) renewAt = default;
             return;
         }
 
-        foreach (var job in gone.Where(told.Speaks)) changed[job] = null;
-        TakeRemains(told, gone.Where(told.Speaks).Concat(told.Jobs.Select(job => job.Definition.Name)));
-        foreach (var job in told.Jobs)
+        foreach (var job in gone.Where(update.Owns)) changed[job] = null;
+        UpdateRemains(update, gone.Where(update.Owns).Concat(update.Jobs.Select(job => job.Definition.Name)));
+        foreach (var job in update.Jobs)
         {
             var before = Find(job.Definition.Name);
-            passed.Note(job, before);
-            changed[job.Definition.Name] = WithKnown(job, before);
+            passed.Track(job, before);
+            changed[job.Definition.Name] = ReuseDefinition(job, before);
         }
     }
 
-    private void TakeRemains(JobsUpdate told, IEnumerable<JobId> jobs)
+    private void UpdateRemains(JobsUpdate update, IEnumerable<JobId> jobs)
     {
-        var (left, unrecorded) = (told.Left.ToLookup(open => open.Id.Job), told.Unrecorded.ToLookup(id => id.Job));
+        var (left, unrecorded) = (update.Left.ToLookup(open => open.Id.Job), update.Unrecorded.ToLookup(id => id.Job));
         foreach (var job in jobs)
         {
             if (left.Contains(job) || unrecorded.Contains(job)) remains = remains.SetItem(job, new JobRemains([.. left[job]], [.. unrecorded[job]]));
@@ -96,52 +96,52 @@ internal sealed class ProjectionActor : UntypedActor
     }
 
     // Remote updates deserialize an unchanged definition into a new object each time. Reuse the existing one.
-    private static JobView WithKnown(JobView job, JobView? before) =>
+    private static JobView ReuseDefinition(JobView job, JobView? before) =>
         before is null || ReferenceEquals(before.Definition, job.Definition) || !before.Definition.Equals(job.Definition) ? job : job with { Definition = before.Definition };
 
-    private IEnumerable<JobId> KnownOf(JobsUpdate told) =>
-        picture.Jobs.Select(j => j.Definition.Name).Concat(changed.Keys).Concat(remains.Keys).Where(told.Speaks);
+    private IEnumerable<JobId> GetKnownJobs(JobsUpdate update) =>
+        readModel.Jobs.Select(j => j.Definition.Name).Concat(changed.Keys).Concat(remains.Keys).Where(update.Owns);
 
-    private void Work()
+    private void RenewAndPublish()
     {
         var now = clock.Now();
         var stale = StaleSince(now);
-        projection.NoteWithheld(feeds.Sum(f => f.Withheld));
-        if (now.Reaches(askAt, Renew)) Ask(now, soon: stale is not null || !IsComplete);
-        if (stale is null) foreach (var job in passed.Take(now, Find)) changed[job.Definition.Name] = job;
+        projection.SetWithheldCount(feeds.Sum(f => f.Withheld));
+        if (now.HasReached(renewAt, RenewInterval)) RenewSubscription(now, soon: stale is not null || !IsComplete);
+        if (stale is null) foreach (var job in passed.AdvancePassed(now, Find)) changed[job.Definition.Name] = job;
         var mark = feeds.Length == 0 ? 0 : feeds.Min(f => f.Mark);
-        var news = changed.Count > 0 || IsComplete != picture.Complete || stale is null != picture.StaleSince is null;
+        var hasChanges = changed.Count > 0 || IsComplete != readModel.Complete || stale is null != readModel.StaleSince is null;
         // Publish at once if a reader is waiting for its own change.
-        if (mark > shownMark || (news && now.Reaches(showAt, LongestBetween))) Show(now, stale, mark);
-        timer.At(news && showAt < askAt ? showAt : askAt);
+        if (mark > publishedMark || (hasChanges && now.HasReached(publishAt, MaxPublishInterval))) Publish(now, stale, mark);
+        timer.WakeAt(hasChanges && publishAt < renewAt ? publishAt : renewAt);
     }
 
-    private bool IsComplete => feeds.Length > 0 && feeds.All(f => f.Known);
+    private bool IsComplete => feeds.Length > 0 && feeds.All(f => f.WasEverComplete);
 
-    private JobView? Find(JobId job) => changed.TryGetValue(job, out var told) ? told : picture.Find(job);
+    private JobView? Find(JobId job) => changed.TryGetValue(job, out var told) ? told : readModel.Find(job);
 
     private DateTimeOffset? StaleSince(DateTimeOffset now)
     {
         if (!IsComplete) return null;
         var live = feeds.Min(f => f.LiveAt);
-        return now - live > Silence ? live : null;
+        return now - live > StaleAfter ? live : null;
     }
 
-    private void Ask(DateTimeOffset now, bool soon)
+    private void RenewSubscription(DateTimeOffset now, bool soon)
     {
-        scheduler.Tell(new FollowJobs([.. feeds.Index().Where(f => f.Item.Broken).Select(f => f.Index)], wanted), Self);
-        askAt = now + (soon ? RenewSoon : Renew);
+        scheduler.Tell(new FollowJobs([.. feeds.Index().Where(f => f.Item.HasGap).Select(f => f.Index)], awaitedChange), Self);
+        renewAt = now + (soon ? FastRenewInterval : RenewInterval);
     }
 
-    private void Show(DateTimeOffset now, DateTimeOffset? stale, long mark)
+    private void Publish(DateTimeOffset now, DateTimeOffset? stale, long mark)
     {
-        picture = picture.With(changed, remains, IsComplete, stale);
+        readModel = readModel.With(changed, remains, IsComplete, stale);
 
         // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
-        var pause = TimeSpan.FromMilliseconds(Math.Clamp(changed.Count, Between.TotalMilliseconds, LongestBetween.TotalMilliseconds));
+        var pause = TimeSpan.FromMilliseconds(Math.Clamp(changed.Count, MinPublishInterval.TotalMilliseconds, MaxPublishInterval.TotalMilliseconds));
         changed.Clear();
-        (shownMark, showAt) = (mark, now + pause);
-        projection.Show(picture, mark);
+        (publishedMark, publishAt) = (mark, now + pause);
+        projection.Publish(readModel, mark);
     }
 
     private sealed record ChangeWanted(long Change);

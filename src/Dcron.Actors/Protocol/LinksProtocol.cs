@@ -21,8 +21,8 @@ internal sealed record LinkedNodes(long Term, ImmutableArray<NodeView> Nodes)
 }
 
 /// <summary>Registry actor to its scheduler: the executor registry is durable.</summary>
-/// <param name="Ends">The executors that have left since the previous message.</param>
-internal sealed record RegistryPersisted(ExecutorRegistry Roll, ImmutableArray<Absence> Ends);
+/// <param name="Absences">The executors that have left since the previous message.</param>
+internal sealed record RegistryPersisted(ExecutorRegistry Registry, ImmutableArray<Absence> Absences);
 
 /// <summary>Registry actor to its scheduler, and on to the executor's link: route orders through this gateway. Null if no gateway reaches the executor.</summary>
-internal sealed record LinkRouted(LinkedNode Node, IActorRef? Hub);
+internal sealed record LinkRouted(LinkedNode Node, IActorRef? Gateway);

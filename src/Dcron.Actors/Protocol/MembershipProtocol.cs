@@ -10,25 +10,25 @@ public sealed record AskMembership(Incarnation From);
 /// <param name="IsMember">Whether the sender is a member, as far as the answering node knows.</param>
 public sealed record MembershipSaid(bool IsMember);
 
-/// <summary>Recovered scheduler to its node's membership actor: check with a fresh read that this node is in the membership table. Answered by <see cref="Belongs"/> only if it is.</summary>
-internal sealed record AskBelongs;
+/// <summary>Recovered scheduler to its node's membership actor: check with a fresh read that this node is in the membership table. Answered by <see cref="MembershipVerified"/> only if it is.</summary>
+internal sealed record VerifyMembership;
 
 /// <param name="List">Null if the cluster has no membership table.</param>
-internal sealed record Belongs(MemberList? List);
+internal sealed record MembershipVerified(MemberList? List);
 
 /// <summary>Node directory to membership actor: a lease confirmation for a member executor, to be completed from the membership table.</summary>
-internal sealed record Confirming(Pulse Pulse);
+internal sealed record CompleteLeaseConfirmation(Pulse Pulse);
 
 /// <summary>Node directory to membership actor: an operator asked to down these nodes.</summary>
 internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Why);
 
 /// <summary>Published on a scheduler node's event stream at each change: whether the membership table decides membership.</summary>
-internal sealed record MembershipMode(bool Holds);
+internal sealed record MembershipMode(bool TableDecides);
 
 /// <summary>Published on a scheduler node's event stream: another scheduler node's port refuses connections.</summary>
 /// <param name="IsCertain">True if a majority of nodes has observed it, and not only this one.</param>
 /// <param name="StoppedBy">If the node is dead, it did nothing after this time, by its own clock.</param>
-internal sealed record Refuses(Incarnation Node, bool IsCertain, DateTimeOffset? StoppedBy);
+internal sealed record SchedulerPortClosed(Incarnation Node, bool IsCertain, DateTimeOffset? StoppedBy);
 
 /// <summary>Sent at shutdown, after the node has left the cluster gracefully. Answered by <see cref="Deregistered"/> once it is out of the membership table.</summary>
 internal sealed record Deregister;

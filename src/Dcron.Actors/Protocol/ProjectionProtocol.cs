@@ -31,5 +31,5 @@ public sealed record JobsUpdate(long Term, int Partition, int Partitions, long N
     public long Mark { get; init; }
 
     /// <summary>Whether the job belongs to this partition. Schedulers of version 0.1.0 also list other partitions' jobs as <see cref="Gone"/>, which matters during a rolling upgrade.</summary>
-    internal bool Speaks(JobId job) => job.PartitionOf(Partitions) == Partition;
+    internal bool Owns(JobId job) => job.PartitionOf(Partitions) == Partition;
 }

@@ -20,13 +20,13 @@ public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
     public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
 
     /// <summary>Whether the executions that end in this entry need an external notification.</summary>
-    public bool OwesEnds { get; init; }
+    public bool NeedsNotification { get; init; }
 
     /// <summary>Executions whose pending notifications are settled.</summary>
-    public ImmutableArray<ExecutionId> EndsTold { get; init; } = [];
+    public ImmutableArray<ExecutionId> SettledNotifications { get; init; } = [];
 
     /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
-    internal bool StaysPlain { get; init; }
+    internal bool SkipCompression { get; init; }
 }
 
 /// <summary>Snapshot of a partition: its jobs, and the records that the history has not yet acknowledged.</summary>
@@ -56,10 +56,10 @@ public sealed record PartitionSnapshot(
     public long Term { get; init; }
 
     /// <summary>Results that still need an external notification.</summary>
-    public ImmutableArray<OwedEnd> OwedEnds { get; init; } = [];
+    public ImmutableArray<OwedEnd> PendingNotifications { get; init; } = [];
 
     /// <summary>Disables compression regardless of size. The flag is not stored.</summary>
-    internal bool StaysPlain { get; init; }
+    internal bool SkipCompression { get; init; }
 }
 
 /// <summary>First journal entry of each term in a partition.</summary>

@@ -12,11 +12,11 @@ namespace Dcron.Actors.Remoting;
 /// <param name="dialled">The address that this node dialled. Null for an inbound connection.</param>
 internal sealed class Admission(ActorSystem system, TlsSession session, Address self, Address? dialled, RefusalLog refusals)
 {
-    private volatile PeerAuthorization? gate;
-    private volatile ImmutableSortedSet<Member>? fitted;
+    private volatile PeerAuthorization? authorization;
+    private volatile ImmutableSortedSet<Member>? verifiedMembers;
 
     /// <summary>True for an outbound connection whose peer has not responded yet.</summary>
-    public bool IsUnanswered => dialled is not null && gate is null;
+    public bool IsUnanswered => dialled is not null && authorization is null;
 
     // Remoting starts before the cluster extension and must not trigger its creation.
     private ImmutableSortedSet<Member> Members => system.TryGetExtension<Cluster>(out var cluster) ? cluster.State.Members : [];
@@ -27,43 +27,43 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
     public bool Admits(byte[] bytes)
     {
         var frame = FrameReader.Read(bytes);
-        if (frame is Frame.Handshake said) Meet(said.From);
-        if (RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
+        if (frame is Frame.Handshake handshake) AcceptHandshake(handshake.From);
+        if (FindMemberMismatch() is { } mismatch) throw new AuthenticationException(mismatch);
 
         // Only scheduler nodes may send this, because it makes a joining node shut down.
-        if (frame is Frame.Quarantine) return session.Peer.Has(NodeRoles.Scheduler);
+        if (frame is Frame.Quarantine) return session.Peer.HasRole(NodeRoles.Scheduler);
         if (frame is not Frame.Delivery delivery) return true;
-        if (gate is null) throw new InvalidDataException("it sent a message before identifying itself");
-        if (gate.Refuse(delivery, Members.Select(Known)) is not { } why) return true;
+        if (authorization is null) throw new InvalidDataException("it sent a message before identifying itself");
+        if (authorization.CheckDelivery(delivery, Members.Select(ToKnownMember)) is not { } why) return true;
         refusals.Warn($"Rejected a message from node {session.Peer.Name} ({delivery.Content.Name}): {why}");
         return false;
     }
 
     /// <summary>Why the peer's certificate contradicts its gossip entry, or null if they match. Cached while the members are unchanged.</summary>
-    public string? RefuseAsMember()
+    public string? FindMemberMismatch()
     {
         var members = Members;
-        if (gate is null || members == fitted) return null;
-        var why = gate.RefuseAmong(members.Select(Known));
-        if (why is null) fitted = members;
+        if (authorization is null || members == verifiedMembers) return null;
+        var why = authorization.CheckMembers(members.Select(ToKnownMember));
+        if (why is null) verifiedMembers = members;
         return why;
     }
 
-    private static KnownMember Known(Member member) => new(new NodeProcessId(member.Address, new Incarnation(member.UniqueAddress.Uid)), member.Roles);
+    private static KnownMember ToKnownMember(Member member) => new(new NodeProcessId(member.Address, new Incarnation(member.UniqueAddress.Uid)), member.Roles);
 
-    private void Meet(NodeProcessId process)
+    private void AcceptHandshake(NodeProcessId process)
     {
-        if (Refuse(process) is { } why) throw new AuthenticationException(why);
-        gate ??= new PeerAuthorization(session.Peer, process);
+        if (WhyInvalidIdentity(process) is { } why) throw new AuthenticationException(why);
+        authorization ??= new PeerAuthorization(session.Peer, process);
     }
 
-    private string? Refuse(NodeProcessId process)
+    private string? WhyInvalidIdentity(NodeProcessId process)
     {
         var (address, place) = (process.Address, ClusterMembers.AddressOf(process.Address));
-        if (gate is not null) return process == gate.Process ? null : "its identity changed during the connection";
+        if (authorization is not null) return process == authorization.Process ? null : "its identity changed during the connection";
         if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is not a valid node address";
         if (place == ClusterMembers.AddressOf(self)) return "it has the same address as this node";
         if (dialled is not null && place != ClusterMembers.AddressOf(dialled)) return $"its address is {place}; use that address in akka.cluster.seed-nodes";
-        return session.Names(address.Host ?? "") ? null : $"its certificate does not include its host name {address.Host}";
+        return session.CoversHost(address.Host ?? "") ? null : $"its certificate does not include its host name {address.Host}";
     }
 }

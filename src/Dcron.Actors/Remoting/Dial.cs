@@ -10,36 +10,36 @@ namespace Dcron.Actors.Remoting;
 /// <summary>The result of connecting to a gateway address.</summary>
 internal abstract record Dial(string Address)
 {
-    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan GreetedWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan HandshakeTimeout = TimeSpan.FromSeconds(10);
 
-    public sealed record Answered(string Address, LinkConnection Line, GatewayView View) : Dial(Address);
+    public sealed record Answered(string Address, LinkConnection Connection, GatewayView View) : Dial(Address);
 
     /// <param name="HungUp">True if the peer accepted the connection but did not accept this node's link.</param>
     public sealed record Failed(string Address, string Why, bool HungUp) : Dial(Address);
 
     /// <param name="address">As host:port.</param>
-    public static async Task<Dial> ToAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    public static async Task<Dial> ConnectAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
     {
-        using var patience = new CancellationTokenSource(ConnectWithin, clock);
-        await using var stopping = stop.Register(patience.Cancel);
+        using var timeout = new CancellationTokenSource(ConnectTimeout, clock);
+        await using var stopping = stop.Register(timeout.Cancel);
         IDisposable? opened = null;
         try
         {
             var colon = address.LastIndexOf(':');
             var (host, socket) = (address[..colon].Trim('[', ']'), new Socket(SocketType.Stream, ProtocolType.Tcp));
             opened = socket;
-            await socket.ConnectAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), patience.Token);
-            patience.CancelAfter(GreetedWithin);
+            await socket.ConnectAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), timeout.Token);
+            timeout.CancelAfter(HandshakeTimeout);
             var peer = new PeerSocket(socket, trust);
             opened = peer;
-            if (peer.Tls is { } tls) await tls.DialAsync(host, patience.Token);
+            if (peer.Tls is { } tls) await tls.AuthenticateAsClientAsync(host, timeout.Token);
             var line = new LinkConnection(peer);
             opened = line;
-            if (peer.Tls?.Peer.Has(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the scheduler role");
-            await peer.Stream.WriteAsync(LinkConnection.Opening.ToArray(), patience.Token);
-            var view = (await line.ReadAsync(cancel: patience.Token)).Message as GatewayView ?? throw new InvalidDataException("it sent no handshake");
-            return view.Self != address || peer.Tls?.Names(host) != false
+            if (peer.Tls?.Peer.HasRole(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the scheduler role");
+            await peer.Stream.WriteAsync(LinkConnection.Preamble.ToArray(), timeout.Token);
+            var view = (await line.ReadAsync(cancel: timeout.Token)).Message as GatewayView ?? throw new InvalidDataException("it sent no handshake");
+            return view.Self != address || peer.Tls?.CoversHost(host) != false
                 ? new Answered(address, line, view)
                 : throw new AuthenticationException($"its certificate does not include its host name {host}");
         }

@@ -13,35 +13,35 @@ internal sealed class LinkConnection : IDisposable
     private const int MaxWaitingBytes = 32 << 20;
 
     /// <summary>Large enough to read most frames in one call, and small enough for thousands of connections.</summary>
-    private const int ReadBytes = 512;
+    private const int ReadBufferBytes = 512;
 
-    private static readonly byte[] SignOfLife = new byte[HeadBytes];
-    private static readonly TimeSpan FlushWithin = TimeSpan.FromSeconds(2);
+    private static readonly byte[] HeartbeatFrame = new byte[HeadBytes];
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly Channel<byte[]> waiting = Channel.CreateUnbounded<byte[]>(new() { SingleReader = true });
+    private readonly Channel<byte[]> sendQueue = Channel.CreateUnbounded<byte[]>(new() { SingleReader = true });
     private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly byte[] head = new byte[HeadBytes];
     private readonly BufferedStream input;
     private int waitingBytes;
-    private int quiet;
-    private int idle;
+    private int secondsSinceReceive;
+    private int secondsSinceSend;
 
     public LinkConnection(PeerSocket peer)
     {
-        (Peer, input) = (peer, new BufferedStream(peer.Stream, ReadBytes));
+        (Peer, input) = (peer, new BufferedStream(peer.Stream, ReadBufferBytes));
         _ = Task.Run(WriteAsync);
     }
 
     /// <summary>The first bytes that an executor sends. They are an invalid frame length for remoting, which distinguishes the two protocols.</summary>
-    public static ReadOnlySpan<byte> Opening => "link"u8;
+    public static ReadOnlySpan<byte> Preamble => "link"u8;
 
     public PeerSocket Peer { get; }
 
     /// <summary>Seconds between the executor's pulses.</summary>
-    public int Pace { get; set; } = 1;
+    public int PulseIntervalSeconds { get; set; } = 1;
 
     /// <summary>Seconds since data last arrived, minus the expected gap between pulses.</summary>
-    public int Quiet => quiet - (Pace - 1);
+    public int SilentSeconds => secondsSinceReceive - (PulseIntervalSeconds - 1);
 
     public void Send(object message, Lane lane = Lane.Hub)
     {
@@ -52,7 +52,7 @@ internal sealed class LinkConnection : IDisposable
         BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(4), (int)lane);
         Encoding.ASCII.GetBytes(row.Manifest, frame.AsSpan(8, 4));
         body.CopyTo(frame, HeadBytes);
-        Queue(frame);
+        Enqueue(frame);
     }
 
     /// <summary>Reads the next message, skipping unknown types from newer releases.</summary>
@@ -85,31 +85,31 @@ internal sealed class LinkConnection : IDisposable
     /// <param name="brokenAfter">Seconds of silence after which the connection is closed.</param>
     public void Tick(int brokenAfter)
     {
-        Interlocked.Increment(ref quiet);
-        if (Quiet > brokenAfter) Dispose();
-        else if (Interlocked.Increment(ref idle) > Pace) Queue(SignOfLife);
+        Interlocked.Increment(ref secondsSinceReceive);
+        if (SilentSeconds > brokenAfter) Dispose();
+        else if (Interlocked.Increment(ref secondsSinceSend) > PulseIntervalSeconds) Enqueue(HeartbeatFrame);
     }
 
     /// <summary>Flushes queued frames, with a short timeout, and closes the connection.</summary>
     public async Task CloseAsync(TimeProvider clock)
     {
-        waiting.Writer.TryComplete();
-        await closed.Task.WaitAsync(FlushWithin, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        sendQueue.Writer.TryComplete();
+        await closed.Task.WaitAsync(FlushTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         Dispose();
     }
 
     public void Dispose()
     {
-        waiting.Writer.TryComplete();
+        sendQueue.Writer.TryComplete();
         if (closed.TrySetResult()) Peer.Dispose();
     }
 
     // On overflow, close the connection rather than drop a frame. Both sides resend their state after reconnecting.
-    private void Queue(byte[] frame)
+    private void Enqueue(byte[] frame)
     {
-        idle = 0;
+        secondsSinceSend = 0;
         if (Interlocked.Add(ref waitingBytes, frame.Length) > MaxWaitingBytes) Dispose();
-        else waiting.Writer.TryWrite(frame);
+        else sendQueue.Writer.TryWrite(frame);
     }
 
     private async ValueTask FillAsync(Memory<byte> rest, CancellationToken cancel)
@@ -119,7 +119,7 @@ internal sealed class LinkConnection : IDisposable
             var read = await input.ReadAsync(rest, cancel);
             if (read == 0) throw new EndOfStreamException("The peer closed the connection.");
             rest = rest[read..];
-            quiet = 0;
+            secondsSinceReceive = 0;
         }
     }
 
@@ -127,7 +127,7 @@ internal sealed class LinkConnection : IDisposable
     {
         try
         {
-            await foreach (var frame in waiting.Reader.ReadAllAsync())
+            await foreach (var frame in sendQueue.Reader.ReadAllAsync())
             {
                 await Peer.Stream.WriteAsync(frame);
                 Interlocked.Add(ref waitingBytes, -frame.Length);
@@ -138,7 +138,7 @@ internal sealed class LinkConnection : IDisposable
         catch (Exception)
         {
             // The reader detects the closed connection too, after the peer's remaining frames.
-            waiting.Writer.TryComplete();
+            sendQueue.Writer.TryComplete();
         }
     }
 }

@@ -7,11 +7,11 @@ public static class OwnAddress
 {
     /// <summary>The advertised address of the scheduler node at host:port, or the given address if the node reports none.</summary>
     /// <returns>Null if nothing responds at the address.</returns>
-    public static async Task<string?> OfAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    public static async Task<string?> ResolveAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
     {
-        var dial = await Dial.ToAsync(address, trust, clock, stop);
+        var dial = await Dial.ConnectAsync(address, trust, clock, stop);
         if (dial is not Dial.Answered answer) return dial is Dial.Failed { HungUp: true } ? address : null;
-        answer.Line.Dispose();
+        answer.Connection.Dispose();
         return answer.View.Self is { Length: > 0 } own ? own : address;
     }
 }

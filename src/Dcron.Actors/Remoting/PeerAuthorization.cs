@@ -15,60 +15,60 @@ internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<st
 /// <param name="process">The identity that the peer claimed in the handshake.</param>
 internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
 {
-    private readonly string actors = $"{process.Address}/";
+    private readonly string actorPathPrefix = $"{process.Address}/";
 
     public NodeProcessId Process => process;
 
     // A scheduler node holds the keys to the cluster and the store, so it is fully trusted.
-    private bool IsScheduler => peer.Has(NodeRoles.Scheduler);
+    private bool IsScheduler => peer.HasRole(NodeRoles.Scheduler);
 
     /// <summary>Any member with the peer's address or incarnation must match the peer's certificate.</summary>
-    public string? RefuseAmong(IEnumerable<KnownMember> members)
+    public string? CheckMembers(IEnumerable<KnownMember> members)
     {
         foreach (var (known, roles) in members)
         {
             if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
             if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it would replace node {name}, which is still a member";
-            if (RefuseRoles(roles) is { } why) return why;
+            if (CheckRoles(roles) is { } why) return why;
         }
 
         return null;
     }
 
-    public string? Refuse(Frame.Delivery delivery, IEnumerable<KnownMember> members) => delivery.Content switch
+    public string? CheckDelivery(Frame.Delivery delivery, IEnumerable<KnownMember> members) => delivery.Content switch
     {
-        Content.Join join when RefuseRoles(join.Roles) is { } why => why,
+        Content.Join join when CheckRoles(join.Roles) is { } why => why,
         _ when IsScheduler => null,
 
         // The reply would reach a third node with this node's authority.
-        _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor on another node",
-        Content.Message message => Refuse(message, members),
+        _ when delivery.Sender is { } sender && !IsPeerActor(sender) => "its sender is an actor on another node",
+        Content.Message message => CheckMessage(message, members),
         Content.Join join => RefuseUnlessOwn(join.Process == process),
-        Content.OfProcess said => RefuseUnlessOwn(said.Process == process),
-        Content.OfActor said => RefuseUnlessOwn(IsOwn(said.Path)),
+        Content.MemberMessage said => RefuseUnlessOwn(said.Process == process),
+        Content.DeathWatchMessage said => RefuseUnlessOwn(IsPeerActor(said.Path)),
         Content.Routine => null,
-        _ => Lacks([NodeRoles.Scheduler]),
+        _ => MissingRoleMessage([NodeRoles.Scheduler]),
     };
 
-    private string? RefuseRoles(IReadOnlyCollection<string> roles)
+    private string? CheckRoles(IReadOnlyCollection<string> roles)
     {
         if (peer.SharedPrefix() is not null)
             return "it uses a shared certificate, which is only for linked executors; set dcron.node.connection = link on that node";
         var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
         if (names is not [var name] || name != peer.Name)
             return $"it identifies as '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} on that node";
-        return NodeRoles.PartsOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
+        return NodeRoles.RolesOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
             ? $"it has the role {role}, which its certificate does not allow; remove it from that node's akka.cluster.roles"
             : null;
     }
 
-    private string? Refuse(Content.Message message, IEnumerable<KnownMember> members)
+    private string? CheckMessage(Content.Message message, IEnumerable<KnownMember> members)
     {
         var needed = WireSenders.Roles[message.Row.Type];
-        if (!needed.Any(peer.Has)) return Lacks(needed);
+        if (!needed.Any(peer.HasRole)) return MissingRoleMessage(needed);
         try
         {
-            return RefuseUnlessOwn(IsOfItself(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other => NameOf(other, members)));
+            return RefuseUnlessOwn(RefersOnlyToSender(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other => NameOf(other, members)));
         }
         catch (Exception e)
         {
@@ -81,7 +81,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
 
     /// <summary>Whether a message refers only to the sender's own node and process.</summary>
     /// <param name="nameOf">Returns the node name of a process, or null if it is not in the cluster.</param>
-    public static bool IsOfItself(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
+    public static bool RefersOnlyToSender(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
     {
         ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
         RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
@@ -97,9 +97,9 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         _ => true,
     };
 
-    private bool IsOwn(string actor) => actor.StartsWith(actors, StringComparison.Ordinal);
+    private bool IsPeerActor(string actor) => actor.StartsWith(actorPathPrefix, StringComparison.Ordinal);
 
     private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it impersonates another node";
 
-    private static string Lacks(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
+    private static string MissingRoleMessage(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
 }

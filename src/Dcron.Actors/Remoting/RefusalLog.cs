@@ -10,23 +10,23 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 
     private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
 
-    private readonly HashSet<string> told = [];
+    private readonly HashSet<string> logged = [];
     private long since = clock.GetTimestamp();
 
     public void Warn(string line)
     {
         line = string.Concat(line.TrimEnd('.').Take(MaxLength).Select(c => char.IsControl(c) ? ' ' : c));
-        lock (told)
+        lock (logged)
         {
             if (clock.GetElapsedTime(since) >= Period)
             {
-                told.Clear();
+                logged.Clear();
                 since = clock.GetTimestamp();
             }
 
-            if (told.Count == MaxLines || !told.Add(line)) return;
+            if (logged.Count == MaxLines || !logged.Add(line)) return;
             log.Warning("{0}.", line);
-            if (told.Count == MaxLines) log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
+            if (logged.Count == MaxLines) log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
         }
     }
 }

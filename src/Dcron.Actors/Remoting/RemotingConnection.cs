@@ -21,42 +21,42 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     /// <summary>Akka checks a message against the maximum frame size before it adds one more envelope.</summary>
     private const int WrappingBytes = 16;
 
-    private static readonly TimeSpan FlushWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Akka neither accepts nor closes a connection that completes after its own timeout.</summary>
-    private static readonly TimeSpan TakenWithin = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ListenerTimeout = TimeSpan.FromMinutes(1);
 
-    private readonly Channel<ReadOnlyMemory<byte>> waiting = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
-    private readonly CancellationTokenSource end = new(Timeout.InfiniteTimeSpan, transport.Clock);
+    private readonly Channel<ReadOnlyMemory<byte>> sendQueue = Channel.CreateUnbounded<ReadOnlyMemory<byte>>(new() { SingleReader = true });
+    private readonly CancellationTokenSource abort = new(Timeout.InfiniteTimeSpan, transport.Clock);
     private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private long waitingBytes;
     private volatile bool isClosing;
 
-    private string Who => peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
+    private string PeerDescription => peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
 
     /// <summary>Completes when the connection closes, and never throws.</summary>
     /// <param name="opening">The first frame's length prefix, if it has already been read.</param>
     public async Task RunAsync(byte[]? opening)
     {
-        await Task.WhenAll(UntilEndAsync(ReceiveAsync(opening)), UntilEndAsync(SendAsync()));
-        waiting.Writer.TryComplete();
+        await Task.WhenAll(AbortOnErrorAsync(ReceiveAsync(opening)), AbortOnErrorAsync(SendAsync()));
+        sendQueue.Writer.TryComplete();
         peer.Dispose();
         closed.SetResult();
-        _ = TellEndAsync();
+        _ = NotifyDisassociatedAsync();
     }
 
-    public void EndIfRevoked()
+    public void CloseIfRevoked()
     {
         if (peer.Tls is not { IsTrusted: false }) return;
-        transport.Refusals.Warn($"Closed the connection to node {Who}: its certificate is no longer trusted");
-        _ = end.CancelAsync();
+        transport.Refusals.Warn($"Closed the connection to node {PeerDescription}: its certificate is no longer trusted");
+        _ = abort.CancelAsync();
     }
 
     /// <summary>Flushes queued frames, with a short timeout, and closes the connection.</summary>
     public Task CloseAsync()
     {
         isClosing = true;
-        if (waiting.Writer.TryComplete()) end.CancelAfter(FlushWithin);
+        if (sendQueue.Writer.TryComplete()) abort.CancelAfter(FlushTimeout);
         return closed.Task;
     }
 
@@ -65,14 +65,14 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
 
     protected override bool TrySend(ReadOnlyMemory<byte> frame)
     {
-        if (Interlocked.Read(ref waitingBytes) > MaxWaitingBytes || !waiting.Writer.TryWrite(frame)) return false;
+        if (Interlocked.Read(ref waitingBytes) > MaxWaitingBytes || !sendQueue.Writer.TryWrite(frame)) return false;
         Interlocked.Add(ref waitingBytes, frame.Length);
         return true;
     }
 
-    private async Task TellEndAsync() => (await ReadHandlerSource.Task).Notify(new Disassociated(DisassociateInfo.Unknown));
+    private async Task NotifyDisassociatedAsync() => (await ReadHandlerSource.Task).Notify(new Disassociated(DisassociateInfo.Unknown));
 
-    private async Task UntilEndAsync(Task direction)
+    private async Task AbortOnErrorAsync(Task direction)
     {
         try
         {
@@ -80,30 +80,30 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         }
         catch (Exception e)
         {
-            if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Rejected node {Who}: {e.Message}");
+            if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Rejected node {PeerDescription}: {e.Message}");
             else if (e is IOException && admission is { IsUnanswered: true } && !isClosing)
-                transport.Refusals.Warn($"Node {Who} closed the connection without responding. If this persists, it is rejecting this node; check its log");
-            else transport.Log.Debug("The connection to node {0} closed: {1}", Who, e.Message);
-            await end.CancelAsync();
+                transport.Refusals.Warn($"Node {PeerDescription} closed the connection without responding. If this persists, it is rejecting this node; check its log");
+            else transport.Log.Debug("The connection to node {0} closed: {1}", PeerDescription, e.Message);
+            await abort.CancelAsync();
         }
     }
 
     private async Task ReceiveAsync(byte[]? opening)
     {
-        var akka = await ReadHandlerSource.Task.WaitAsync(TakenWithin, transport.Clock, end.Token);
+        var akka = await ReadHandlerSource.Task.WaitAsync(ListenerTimeout, transport.Clock, abort.Token);
         // Akka sets the listener from within an actor. Yield, so that this loop does not run on that actor's thread.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         var header = opening ?? new byte[sizeof(uint)];
         for (var isRead = opening is not null; ; isRead = false)
         {
-            if (!isRead) await peer.Stream.ReadExactlyAsync(header, end.Token);
+            if (!isRead) await peer.Stream.ReadExactlyAsync(header, abort.Token);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
             if (length > transport.MaximumPayloadBytes + WrappingBytes)
                 throw new InvalidDataException($"it sent a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size");
             var frame = new byte[length];
-            await peer.Stream.ReadExactlyAsync(frame, end.Token);
-            end.Token.ThrowIfCancellationRequested();
-            if (admission?.Admits(frame) != false) akka.Notify(Received(frame));
+            await peer.Stream.ReadExactlyAsync(frame, abort.Token);
+            abort.Token.ThrowIfCancellationRequested();
+            if (admission?.Admits(frame) != false) akka.Notify(CreateInboundPayload(frame));
         }
     }
 
@@ -111,19 +111,19 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     {
         var header = new byte[sizeof(int)];
         var records = new BufferedStream(peer.Stream, RecordBytes);
-        while (await waiting.Reader.WaitToReadAsync(end.Token))
+        while (await sendQueue.Reader.WaitToReadAsync(abort.Token))
         {
-            while (waiting.Reader.TryRead(out var frame))
+            while (sendQueue.Reader.TryRead(out var frame))
             {
                 // Check when sending too: a peer with a false gossip identity could send nothing and only listen.
-                if (admission?.RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
+                if (admission?.FindMemberMismatch() is { } mismatch) throw new AuthenticationException(mismatch);
                 BinaryPrimitives.WriteInt32LittleEndian(header, frame.Length);
-                await records.WriteAsync(header, end.Token);
-                await records.WriteAsync(frame, end.Token);
+                await records.WriteAsync(header, abort.Token);
+                await records.WriteAsync(frame, abort.Token);
                 Interlocked.Add(ref waitingBytes, -frame.Length);
             }
 
-            await records.FlushAsync(end.Token);
+            await records.FlushAsync(abort.Token);
         }
 
         // Half-close: closing with unread data would reset the connection, and the peer might lose the last frames.

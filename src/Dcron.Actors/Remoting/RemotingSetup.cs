@@ -21,7 +21,7 @@ internal sealed class RemotingSetup(NodeTrust? trust, TimeProvider clock, Task<I
 
     public NodeTrust? Trust => trust;
 
-    public Task<IActorRef>? Hub => hub;
+    public Task<IActorRef>? Gateway => hub;
 
     public TimeProvider Clock => clock;
 }

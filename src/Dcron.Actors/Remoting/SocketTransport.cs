@@ -14,26 +14,26 @@ namespace Dcron.Actors.Remoting;
 internal sealed class SocketTransport : Transport
 {
     /// <summary>Limit of unauthenticated inbound connections. The oldest is closed first, so that idle clients can neither exhaust sockets nor lock nodes out.</summary>
-    internal const int MaxCallers = 256;
+    internal const int MaxPendingHandshakes = 256;
 
-    private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan AcceptRetryDelay = TimeSpan.FromMilliseconds(100);
 
     private readonly NodeTrust? trust;
-    private readonly Task<IActorRef>? hub;
-    private readonly TimeSpan connectWithin;
-    private readonly TaskCompletionSource<IAssociationEventListener> akka = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Task<IActorRef>? gateway;
+    private readonly TimeSpan connectTimeout;
+    private readonly TaskCompletionSource<IAssociationEventListener> associationListener = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<RemotingConnection, bool> connections = [];
-    private readonly Socket?[] callers = new Socket?[MaxCallers];
+    private readonly Socket?[] pendingHandshakes = new Socket?[MaxPendingHandshakes];
     private readonly CancellationTokenSource stop = new();
     private Task listening = Task.CompletedTask;
 
     public SocketTransport(ActorSystem system, Config config)
     {
         var setup = system.Settings.Setup.Get<RemotingSetup>().Value;
-        (System, Config, trust, hub, Clock) = (system, config, setup.Trust, setup.Hub, setup.Clock);
+        (System, Config, trust, gateway, Clock) = (system, config, setup.Trust, setup.Gateway, setup.Clock);
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
-        connectWithin = config.GetTimeSpan("connection-timeout");
+        connectTimeout = config.GetTimeSpan("connection-timeout");
         Log = Logging.GetLogger(system.EventStream, typeof(SocketTransport));
         Refusals = new RefusalLog(Log, Clock);
     }
@@ -59,16 +59,16 @@ internal sealed class SocketTransport : Transport
         Address = AddressOf(
             Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
             Config.GetInt("public-port") is > 0 and var publicPort ? publicPort : ((IPEndPoint)listener.LocalEndpoint).Port);
-        trust?.Changed += EndRevoked;
+        trust?.Changed += CloseRevokedConnections;
         listening = Task.Run(() => AcceptAsync(listener), CancellationToken.None);
-        return (Address, akka);
+        return (Address, associationListener);
     }
 
     public override Task<AssociationHandle> Associate(Address remoteAddress) => Task.Run(() => DialAsync(remoteAddress), CancellationToken.None);
 
     public override async Task<bool> Shutdown()
     {
-        trust?.Changed -= EndRevoked;
+        trust?.Changed -= CloseRevokedConnections;
         await stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
@@ -76,17 +76,17 @@ internal sealed class SocketTransport : Transport
 
     private async Task<AssociationHandle> DialAsync(Address remote)
     {
-        using var patience = new CancellationTokenSource(connectWithin, Clock);
-        await using var stopping = stop.Token.Register(patience.Cancel);
+        using var timeout = new CancellationTokenSource(connectTimeout, Clock);
+        await using var stopping = stop.Token.Register(timeout.Cancel);
         Socket? socket = null;
         PeerSocket? peer = null;
         try
         {
             var host = remote.Host!.Trim('[', ']');
             socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
-            await socket.ConnectAsync(await ResolveAsync(host, patience.Token), remote.Port!.Value, patience.Token);
+            await socket.ConnectAsync(await ResolveAsync(host, timeout.Token), remote.Port!.Value, timeout.Token);
             peer = new PeerSocket(socket, trust);
-            if (peer.Tls is { } tls) await tls.DialAsync(host, patience.Token);
+            if (peer.Tls is { } tls) await tls.AuthenticateAsClientAsync(host, timeout.Token);
             return Open(peer, remote, opening: null);
         }
         catch (Exception e)
@@ -107,46 +107,46 @@ internal sealed class SocketTransport : Transport
     private async Task AcceptAsync(TcpListener listener)
     {
         using var owned = listener;
-        for (var place = 0; ; place = (place + 1) % MaxCallers)
+        for (var place = 0; ; place = (place + 1) % MaxPendingHandshakes)
         {
             try
             {
                 var (socket, taken) = (await listener.AcceptSocketAsync(stop.Token), place);
-                Interlocked.Exchange(ref callers[taken], socket)?.Dispose();
-                _ = trust is null ? AnswerAsync(socket, taken) : Task.Run(() => AnswerAsync(socket, taken), CancellationToken.None);
+                Interlocked.Exchange(ref pendingHandshakes[taken], socket)?.Dispose();
+                _ = trust is null ? HandleInboundAsync(socket, taken) : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 Refusals.Warn($"Remoting could not accept a connection; retrying: {e.Message}");
-                await Task.Delay(AcceptAgainAfter, Clock, stop.Token);
+                await Task.Delay(AcceptRetryDelay, Clock, stop.Token);
             }
         }
     }
 
-    private async Task AnswerAsync(Socket socket, int place)
+    private async Task HandleInboundAsync(Socket socket, int place)
     {
-        using var patience = new CancellationTokenSource(connectWithin, Clock);
-        await using var stopping = stop.Token.Register(patience.Cancel);
+        using var timeout = new CancellationTokenSource(connectTimeout, Clock);
+        await using var stopping = stop.Token.Register(timeout.Cancel);
         IPEndPoint? from = null;
         PeerSocket? peer = null;
         try
         {
             from = (IPEndPoint)socket.RemoteEndPoint!;
             peer = new PeerSocket(socket, trust);
-            if (peer.Tls is { } tls) await tls.AnswerAsync(patience.Token);
+            if (peer.Tls is { } tls) await tls.AuthenticateAsServerAsync(timeout.Token);
             // Without TLS, the connection stays pending until the peer sends its first bytes.
-            if (peer.Tls is not null) Interlocked.CompareExchange(ref callers[place], null, socket);
+            if (peer.Tls is not null) Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
             var opening = new byte[sizeof(uint)];
-            await peer.Stream.ReadExactlyAsync(opening, patience.Token);
-            Interlocked.CompareExchange(ref callers[place], null, socket);
-            if (LinkConnection.Opening.SequenceEqual(opening))
+            await peer.Stream.ReadExactlyAsync(opening, timeout.Token);
+            Interlocked.CompareExchange(ref pendingHandshakes[place], null, socket);
+            if (LinkConnection.Preamble.SequenceEqual(opening))
             {
-                if (hub is null) peer.Dispose();
-                else (await hub.WaitAsync(patience.Token)).Tell(peer, ActorRefs.NoSender);
+                if (gateway is null) peer.Dispose();
+                else (await gateway.WaitAsync(timeout.Token)).Tell(peer, ActorRefs.NoSender);
                 return;
             }
 
-            var listener = await akka.Task.WaitAsync(patience.Token);
+            var listener = await associationListener.Task.WaitAsync(timeout.Token);
             listener.Notify(new InboundAssociation(Open(peer, AddressOf(from.Address.ToString(), from.Port), opening)));
         }
         catch (Exception e)
@@ -167,15 +167,15 @@ internal sealed class SocketTransport : Transport
         var connection = new RemotingConnection(this, peer, admission, remote);
         connections[connection] = true;
         // The certificate may have been revoked since the handshake.
-        connection.EndIfRevoked();
+        connection.CloseIfRevoked();
         _ = connection.RunAsync(opening).ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
         if (stop.IsCancellationRequested) _ = connection.CloseAsync();
         return connection;
     }
 
-    private void EndRevoked(object? sender, EventArgs e)
+    private void CloseRevokedConnections(object? sender, EventArgs e)
     {
-        foreach (var connection in connections.Keys) connection.EndIfRevoked();
+        foreach (var connection in connections.Keys) connection.CloseIfRevoked();
     }
 
     private async Task<IPAddress> ResolveAsync(string host, CancellationToken cancel)

@@ -23,43 +23,43 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
     public NodeIdentity Peer { get; private set; } = null!;
 
     /// <summary>False once the peer has been revoked.</summary>
-    public bool IsTrusted => trust.Present.Keeps(certificate!);
+    public bool IsTrusted => trust.Current.MayKeepConnection(certificate!);
 
-    private SslStreamCertificateContext Own => Contexts.GetValue(
-        trust.Present, own => SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true));
+    private SslStreamCertificateContext OwnCertificateContext => Contexts.GetValue(
+        trust.Current, own => SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true));
 
     /// <exception cref="AuthenticationException">The peer is rejected. The message gives the reason.</exception>
-    public Task DialAsync(string host, CancellationToken cancel) => ShakeHandsAsync(Stream.AuthenticateAsClientAsync(
+    public Task AuthenticateAsClientAsync(string host, CancellationToken cancel) => AwaitHandshakeAsync(Stream.AuthenticateAsClientAsync(
         new SslClientAuthenticationOptions
         {
             TargetHost = host,
-            ClientCertificateContext = Own,
-            RemoteCertificateValidationCallback = Identify,
-            CertificateChainPolicy = Offline(),
+            ClientCertificateContext = OwnCertificateContext,
+            RemoteCertificateValidationCallback = ValidatePeerCertificate,
+            CertificateChainPolicy = CreateOfflinePolicy(),
             AllowTlsResume = false,
             AllowRenegotiation = false,
         },
         cancel));
 
-    /// <inheritdoc cref="DialAsync"/>
-    public Task AnswerAsync(CancellationToken cancel) => ShakeHandsAsync(Stream.AuthenticateAsServerAsync(
+    /// <inheritdoc cref="AuthenticateAsClientAsync"/>
+    public Task AuthenticateAsServerAsync(CancellationToken cancel) => AwaitHandshakeAsync(Stream.AuthenticateAsServerAsync(
         new SslServerAuthenticationOptions
         {
-            ServerCertificateContext = Own,
+            ServerCertificateContext = OwnCertificateContext,
             ClientCertificateRequired = true,
-            RemoteCertificateValidationCallback = Identify,
-            CertificateChainPolicy = Offline(),
+            RemoteCertificateValidationCallback = ValidatePeerCertificate,
+            CertificateChainPolicy = CreateOfflinePolicy(),
             AllowTlsResume = false,
         },
         cancel));
 
-    public bool Names(string host) => NodeCredentials.Names(certificate!, host);
+    public bool CoversHost(string host) => NodeCredentials.MatchesHost(certificate!, host);
 
     // SslStream builds its own chain, whose result is ignored. It must not download URLs from an untrusted certificate.
-    private static X509ChainPolicy Offline() =>
+    private static X509ChainPolicy CreateOfflinePolicy() =>
         new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
 
-    private async Task ShakeHandsAsync(Task handshake)
+    private async Task AwaitHandshakeAsync(Task handshake)
     {
         try
         {
@@ -72,7 +72,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         }
     }
 
-    private bool Identify(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    private bool ValidatePeerCertificate(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         // A copy, since SslStream disposes of its own.
         certificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());

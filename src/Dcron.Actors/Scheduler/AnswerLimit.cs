@@ -19,7 +19,7 @@ internal static class AnswerLimit
     private const int MaxReasonLength = 200;
 
     /// <summary>Fits the answer into a message if the recipient is remote. Returns a <see cref="JobReply.Refused"/> if nothing useful fits.</summary>
-    public static object For(IActorRef recipient, object answer, ILoggingAdapter log) => ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
+    public static object FitForRecipient(IActorRef recipient, object answer, ILoggingAdapter log) => ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
 
     public static object Fit(object answer, ILoggingAdapter log)
     {
@@ -35,10 +35,10 @@ internal static class AnswerLimit
     }
 
     /// <summary>Shrinks an update that holds a single oversized job.</summary>
-    public static JobsUpdate Fit(JobsUpdate told, ILoggingAdapter log)
+    public static JobsUpdate Fit(JobsUpdate update, ILoggingAdapter log)
     {
-        var room = MessageSize.MaxBytes - told.Unrecorded.Sum(MessageSize.Of);
-        return told with { Jobs = [.. told.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()], Left = TakeAbridged(told.Left, ref room) };
+        var room = MessageSize.MaxBytes - update.Unrecorded.Sum(MessageSize.Of);
+        return update with { Jobs = [.. update.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()], Left = TakeAbridged(update.Left, ref room) };
     }
 
     /// <summary>Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the rest.</summary>
@@ -113,7 +113,7 @@ internal static class AnswerLimit
     private static JobView WithoutExecutions(JobView job) => job with
     {
         Open = [],
-        Last = [.. job.Last.Select(last => last with { Reason = Cut(last.Reason) })],
+        Last = [.. job.Last.Select(last => last with { Reason = TruncateReason(last.Reason) })],
     };
 
     private static ImmutableArray<ExecutionView> TakeAbridged(ImmutableArray<ExecutionView> executions, ref int room)
@@ -132,8 +132,8 @@ internal static class AnswerLimit
 
     private static ExecutionView Abridge(ExecutionView execution) => execution with
     {
-        Attempts = [.. execution.Attempts.Select(a => a.Result is { } result ? a with { Result = result with { Reason = Cut(result.Reason) } } : a)],
+        Attempts = [.. execution.Attempts.Select(a => a.Result is { } result ? a with { Result = result with { Reason = TruncateReason(result.Reason) } } : a)],
     };
 
-    private static string Cut(string reason) => Excerpt.Head(reason, MaxReasonLength);
+    private static string TruncateReason(string reason) => Excerpt.Head(reason, MaxReasonLength);
 }

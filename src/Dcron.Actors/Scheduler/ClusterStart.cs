@@ -5,7 +5,7 @@ internal sealed class ClusterStart
 {
     private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(2);
 
-    private bool isTakeover;
+    private bool isFailover;
     private bool hasNode;
     private bool isSettled;
 
@@ -13,12 +13,12 @@ internal sealed class ClusterStart
     public DateTimeOffset? Next { get; private set; }
 
     /// <summary>Records an earlier term that a process has seen, or 0 if it has seen none.</summary>
-    public void NoteTerm(long earlier) => isTakeover |= earlier > 0;
+    public void RecordEarlierTerm(long earlier) => isFailover |= earlier > 0;
 
-    public void NoteNode() => hasNode = true;
+    public void RecordNodeUp() => hasNode = true;
 
     /// <summary>Starts the settle timer once a node and all partitions are up.</summary>
-    public void Settle(bool allPartitions, DateTimeOffset now)
+    public void ScheduleIfReady(bool allPartitions, DateTimeOffset now)
     {
         if (isSettled || !hasNode || !allPartitions) return;
         isSettled = true;
@@ -31,6 +31,6 @@ internal sealed class ClusterStart
     {
         if (Next is not { } at || now < at) return false;
         Next = awaitsJobs ? now + SettleTime : null;
-        return !awaitsJobs && !isTakeover;
+        return !awaitsJobs && !isFailover;
     }
 }

@@ -18,7 +18,7 @@ internal static class CrontabExchange
 
     public static async Task<CrontabOrders> RunAsync(NodeInfo node, CrontabReport report, IReadOnlyList<IActorRef> partitions, ICanTell history)
     {
-        var admitted = Admit(report, node.Name);
+        var admitted = Sanitize(report, node.Name);
         var answers = await Task.WhenAll(partitions.Select(partition => partition.Ask<CrontabsAnswered>(
             reply => new CrontabsReported(node, admitted, partitions.Count, reply), Timeout, CancellationToken.None)));
         var orders = Merge(answers);
@@ -32,18 +32,18 @@ internal static class CrontabExchange
     }
 
     /// <summary>Removes the parts of the report that the node is not authorized to send.</summary>
-    public static CrontabReport Admit(CrontabReport report, string node) => report with
+    public static CrontabReport Sanitize(CrontabReport report, string node) => report with
     {
         Declaration = report.Declaration is not { } declared ? null : declared with
         {
             Lines =
             [
                 .. from line in declared.Lines.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job.Name)
-                   let job = WatchedJobs.Admit(line.Job, node)
+                   let job = WatchedJobs.SanitizeDeclaration(line.Job, node)
                    where job is not null
                    select line with { Job = job },
             ],
-            Inactive = [.. declared.Inactive.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job).Select(Admit)],
+            Inactive = [.. declared.Inactive.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job).Select(TruncateCause)],
         },
         Results = report.Results with
         {
@@ -66,7 +66,7 @@ internal static class CrontabExchange
         };
     }
 
-    private static InactiveLine Admit(InactiveLine line) => line with { Cause = NodeProblems.Shorten(line.Cause) };
+    private static InactiveLine TruncateCause(InactiveLine line) => line with { Cause = NodeProblems.Shorten(line.Cause) };
 
     // Replace the node's local revision numbers, which cannot be looked up in the cluster.
     private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>

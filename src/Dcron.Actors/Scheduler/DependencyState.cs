@@ -8,48 +8,48 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class DependencyState(NotedParents noted)
 {
     private readonly DependencyGraph graph = new();
-    private readonly HashSet<int> toldBy = [];
-    private object? toldAll;
+    private readonly HashSet<int> reportedPartitions = [];
+    private object? lastPublished;
 
     /// <summary>True once every partition has reported its jobs, which cycle detection requires. A report stays valid while its partition is down.</summary>
     public bool IsComplete { get; private set; }
 
     /// <summary>The full graph, for a partition that has started. Null while it is unknown, and the partition must wait.</summary>
-    public DependentsKnown? All => noted.IsKnown ? new DependentsKnown(graph.Followers) : null;
+    public DependentsKnown? All => noted.IsKnown ? new DependentsKnown(graph.Dependents) : null;
 
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents => graph.Parents;
 
     /// <summary>Initializes the graph from the journal at the start of a term.</summary>
-    public void TakeOver()
+    public void BeginTerm()
     {
-        foreach (var job in noted.All ?? []) graph.Settle(job.Job, 0, job.Parents);
-        if (noted.IsKnown) toldAll = graph.Followers;
+        foreach (var job in noted.All ?? []) graph.Commit(job.Job, 0, job.Parents);
+        if (noted.IsKnown) lastPublished = graph.Dependents;
     }
 
     /// <summary>Returns true once, when this partition completes the graph.</summary>
-    public bool Take(PartitionUp up, int partitions)
+    public bool HandlePartitionUp(PartitionUp up, int partitions)
     {
-        toldBy.Add(up.Index);
-        graph.SettleAll(job => job.PartitionOf(partitions) == up.Index, up.Parents);
-        if (IsComplete || toldBy.Count < partitions) return false;
+        reportedPartitions.Add(up.Index);
+        graph.CommitPartition(job => job.PartitionOf(partitions) == up.Index, up.Parents);
+        if (IsComplete || reportedPartitions.Count < partitions) return false;
         return IsComplete = true;
     }
 
-    public void Take(ParentsSaved saved) => graph.Settle(saved.Job, saved.Reservation, saved.Parents);
+    public void HandleParentsSaved(ParentsSaved saved) => graph.Commit(saved.Job, saved.Reservation, saved.Parents);
 
     /// <summary>Returns a refusal if the job may not depend on these parents, otherwise null.</summary>
-    public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => graph.Refuse(job, parents);
+    public JobReply.Refused? Validate(JobId job, ImmutableArray<JobId> parents) => graph.RefuseIfCyclic(job, parents);
 
     /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
     /// <returns>The reservation number for the <see cref="ParentsSaved"/> that follows.</returns>
     public long Reserve(JobId job, ImmutableArray<JobId> parents) => graph.Reserve(job, parents);
 
     /// <summary>The changes that the partitions have not received yet. Null if there are none.</summary>
-    public DependentsKnown? TakeNews()
+    public DependentsKnown? TakeChanges()
     {
-        if (!noted.IsKnown || ReferenceEquals(toldAll, graph.Followers)) return null;
-        var changed = toldAll is null ? null : graph.TakeChanged();
-        toldAll = graph.Followers;
-        return new DependentsKnown(graph.Followers, changed);
+        if (!noted.IsKnown || ReferenceEquals(lastPublished, graph.Dependents)) return null;
+        var changed = lastPublished is null ? null : graph.TakeChanged();
+        lastPublished = graph.Dependents;
+        return new DependentsKnown(graph.Dependents, changed);
     }
 }

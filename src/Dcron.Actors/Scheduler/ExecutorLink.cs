@@ -29,7 +29,7 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly Queue<(Order Order, int Bytes)> waiting = new();
     private readonly Queue<(OrderBatch Batch, int Bytes)> inFlight = new();
     private readonly List<LedgerReport> ledger = [];
-    private readonly WakeTimer repeat;
+    private readonly WakeTimer resendTimer;
     private NodeInfo node;
     private ICanTell executor;
     private bool isLinked;
@@ -38,19 +38,19 @@ internal sealed class ExecutorLink : UntypedActor
     private bool up;
     private bool wasUp;
     private bool draining;
-    private long number;
+    private long lastBatchNumber;
     private long session;
-    private long lastCrontabs;
+    private long lastCrontabReport;
 
     public ExecutorLink(long term, NodeInfo node, ICanTell executor, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
     {
         (this.term, this.node, this.executor, this.partitions, this.clock) = (term, node, executor, partitions, clock);
-        repeat = new WakeTimer(clock, Self);
+        resendTimer = new WakeTimer(clock, Self);
     }
 
-    protected override void PreStart() => SayHello();
+    protected override void PreStart() => StartHandshake();
 
-    protected override void PostStop() => repeat.Dispose();
+    protected override void PostStop() => resendTimer.Dispose();
 
     protected override void OnReceive(object message)
     {
@@ -58,59 +58,59 @@ internal sealed class ExecutorLink : UntypedActor
         {
             case SendOrders m when m.Session == session: Enqueue(m.Orders); break;
             case SendOrders: break; // from an earlier session
-            case Exchanged m: executor.Tell(m.Orders, Self); break;
-            case Pump: SendWaiting(); break;
+            case CrontabsExchanged m: executor.Tell(m.Orders, Self); break;
+            case FlushOrders: SendWaiting(); break;
             case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // via the gateway of an earlier session
-            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: SayHello(); break;
-            case OrdersTaken m when m.From == node.Incarnation && m.Term == term: Taken(m.Number); break;
-            case ReportBatch m when m.From == node.Incarnation && m.Term == term: SpreadReports(m.Reports); break;
-            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: Gather(m); break;
-            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session: Exchange(m); break;
+            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: StartHandshake(); break;
+            case OrdersTaken m when m.From == node.Incarnation && m.Term == term: OnBatchesAcknowledged(m.Number); break;
+            case ReportBatch m when m.From == node.Incarnation && m.Term == term: DistributeReports(m.Reports); break;
+            case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: CollectLedgerPart(m); break;
+            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session: ExchangeCrontabs(m); break;
             case DrainNotice m when m.From == node.Incarnation: Drain(); break;
             case NodeLeaving: Drain(); break;
             case LinkReachable m: ReachabilityChanged(m.Reachable); break;
-            case LinkRouted m: Route(m.Hub); break;
-            case LinkEnded m: End(m.Gone); break;
+            case LinkRouted m: RouteViaGateway(m.Gateway); break;
+            case LinkEnded m: CloseLink(m.Gone); break;
             case PartitionUp when isLinked && !up: break; // the partition will get the ledger that is already requested
-            case PartitionUp: SayHello(); break;
+            case PartitionUp: StartHandshake(); break;
             case Wake: RepeatUnanswered(); break;
-            case ReportBatch m: NoteMisaddressed(m); break;
+            case ReportBatch m: LogMisaddressedResults(m); break;
             case ExecutorMessage: break; // from another term or incarnation
             default: Unhandled(message); break;
         }
     }
 
-    private void SayHello()
+    private void StartHandshake()
     {
         up = false;
-        number = 0;
+        lastBatchNumber = 0;
         waiting.Clear();
         inFlight.Clear();
         ledger.Clear();
         // Based on the clock, so that the session number increases even if this actor restarts.
         session = Math.Max(session + 1, clock.Now().UtcTicks);
-        RepeatHello();
+        SendHello();
     }
 
-    private void RepeatHello()
+    private void SendHello()
     {
         executor.Tell(new Hello(term, node.Incarnation, session) { AwaitsReturn = true }, Self);
-        repeat.At(clock.Now() + RepeatAfter);
+        resendTimer.WakeAt(clock.Now() + RepeatAfter);
     }
 
     // The parts of one ledger come in order. A repeated hello is answered by the whole ledger again, from its first part.
-    private void Gather(LedgerReport report)
+    private void CollectLedgerPart(LedgerReport report)
     {
         if (up) return; // a repeated hello was answered twice
         if (report.Part == 0) ledger.Clear();
         else if (report.Part != ledger.Count) return;
         ledger.Add(report);
         if (report.More) return;
-        ComeUp(report, [.. ledger.SelectMany(part => part.Entries)]);
+        CompleteHandshake(report, [.. ledger.SelectMany(part => part.Entries)]);
         ledger.Clear();
     }
 
-    private void ComeUp(LedgerReport report, ImmutableArray<LedgerEntry> entries)
+    private void CompleteHandshake(LedgerReport report, ImmutableArray<LedgerEntry> entries)
     {
         up = true;
         if (report.Profile is { } reloaded) node = node with { Tags = reloaded.Tags };
@@ -137,12 +137,12 @@ internal sealed class ExecutorLink : UntypedActor
     {
         if (!up) return;
         // Send through the mailbox, so that orders already queued there join the same batch.
-        if (waiting.Count == 0) Self.Tell(Pump.Instance);
-        foreach (var order in orders) waiting.Enqueue(isLinked || isRemote ? Deliverable(order) : (order, 0));
+        if (waiting.Count == 0) Self.Tell(FlushOrders.Instance);
+        foreach (var order in orders) waiting.Enqueue(isLinked || isRemote ? MakeDeliverable(order) : (order, 0));
     }
 
     // Batches are delivered in order, so one that never arrives would block all later ones.
-    private (Order Order, int Bytes) Deliverable(Order order)
+    private (Order Order, int Bytes) MakeDeliverable(Order order)
     {
         var bytes = MessageSize.Of(order);
         if (bytes <= MessageSize.MaxBytes || order is not Order.Arm arm) return (order, bytes);
@@ -165,28 +165,28 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void Send(ImmutableArray<Order> orders, int bytes)
     {
-        var batch = new OrderBatch(term, node.Incarnation, ++number, orders);
+        var batch = new OrderBatch(term, node.Incarnation, ++lastBatchNumber, orders);
         inFlight.Enqueue((batch, bytes));
         executor.Tell(batch, Self);
-        repeat.At(clock.Now() + RepeatAfter);
+        resendTimer.WakeAt(clock.Now() + RepeatAfter);
     }
 
-    private void Taken(long through)
+    private void OnBatchesAcknowledged(long through)
     {
         if (!up) return;
         while (inFlight.TryPeek(out var sent) && sent.Batch.Number <= through) inFlight.Dequeue();
         SendWaiting();
-        if (inFlight.Count == 0) repeat.At(null);
+        if (inFlight.Count == 0) resendTimer.WakeAt(null);
     }
 
     private void RepeatUnanswered()
     {
-        if (!up) RepeatHello();
+        if (!up) SendHello();
         foreach (var (batch, _) in inFlight) executor.Tell(batch, Self);
-        if (!up || inFlight.Count > 0) repeat.At(clock.Now() + RepeatAfter);
+        if (!up || inFlight.Count > 0) resendTimer.WakeAt(clock.Now() + RepeatAfter);
     }
 
-    private void SpreadReports(ImmutableArray<Report> reports)
+    private void DistributeReports(ImmutableArray<Report> reports)
     {
         var places = new ushort[reports.Length];
         Span<int> counts = stackalloc int[partitions.Count];
@@ -201,17 +201,17 @@ internal sealed class ExecutorLink : UntypedActor
         }
     }
 
-    private void Exchange(CrontabReport report)
+    private void ExchangeCrontabs(CrontabReport report)
     {
-        if (report.Number <= lastCrontabs) return;
-        lastCrontabs = report.Number;
-        var rejected = new Exchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
+        if (report.Number <= lastCrontabReport) return;
+        lastCrontabReport = report.Number;
+        var rejected = new CrontabsExchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
         _ = CrontabExchange.RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
-            .PipeTo(Self, success: orders => new Exchanged(orders), failure: _ => rejected);
+            .PipeTo(Self, success: orders => new CrontabsExchanged(orders), failure: _ => rejected);
     }
 
     // A batch from this process for an earlier term needs no warning: it is resent after the handshake.
-    private void NoteMisaddressed(ReportBatch batch)
+    private void LogMisaddressedResults(ReportBatch batch)
     {
         if (batch.From == node.Incarnation) return;
         foreach (var late in batch.Reports.OfType<Report.Finished>())
@@ -219,23 +219,23 @@ internal sealed class ExecutorLink : UntypedActor
                 late.Attempt, node.Name, batch.From, node.Incarnation, late.Result.Outcome);
     }
 
-    private void ReachabilityChanged(bool now)
+    private void ReachabilityChanged(bool isReachable)
     {
-        if (reachable == now) return;
-        reachable = now;
-        if (now) SayHello();
+        if (reachable == isReachable) return;
+        reachable = isReachable;
+        if (isReachable) StartHandshake();
         else TellPartitions(new NodeUnavailable(node.Incarnation));
     }
 
-    private void Route(IActorRef? hub)
+    private void RouteViaGateway(IActorRef? gateway)
     {
         isLinked = true;
-        if (hub is not null && !executor.Equals(hub)) (executor, reachable) = (hub, false);
-        ReachabilityChanged(hub is not null);
+        if (gateway is not null && !executor.Equals(gateway)) (executor, reachable) = (gateway, false);
+        ReachabilityChanged(gateway is not null);
     }
 
     // The link sends these itself, so that no partition receives its ledger afterwards.
-    private void End(NodeGone? gone)
+    private void CloseLink(NodeGone? gone)
     {
         TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));
         if (gone is not null) TellPartitions(gone);
@@ -255,10 +255,10 @@ internal sealed class ExecutorLink : UntypedActor
         foreach (var partition in partitions) partition.Tell(message);
     }
 
-    private sealed record Exchanged(CrontabOrders Orders) : IDeadLetterSuppression;
+    private sealed record CrontabsExchanged(CrontabOrders Orders) : IDeadLetterSuppression;
 
-    private sealed class Pump
+    private sealed class FlushOrders
     {
-        public static readonly Pump Instance = new();
+        public static readonly FlushOrders Instance = new();
     }
 }

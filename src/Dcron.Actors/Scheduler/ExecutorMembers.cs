@@ -11,7 +11,7 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class ExecutorMembers
 {
     private readonly Dictionary<Incarnation, IActorRef> links = [];
-    private readonly Dictionary<Incarnation, DateTimeOffset> leftUntil = [];
+    private readonly Dictionary<Incarnation, DateTimeOffset> leaseExpiries = [];
     private readonly Dictionary<Incarnation, DateTimeOffset?> dead = [];
 
     public IEnumerable<IActorRef> Links => links.Values;
@@ -20,32 +20,32 @@ internal sealed class ExecutorMembers
 
     public void Add(Member member, IActorRef link) => links[ClusterMembers.ProcessOf(member)] = link;
 
-    /// <param name="warrantEnds">When its last execution lease expires.</param>
-    public void Remove(Member member, DateTimeOffset warrantEnds)
+    /// <param name="leaseEnds">When its last execution lease expires.</param>
+    public void Remove(Member member, DateTimeOffset leaseEnds)
     {
         var incarnation = ClusterMembers.ProcessOf(member);
         links.Remove(incarnation);
-        leftUntil[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : warrantEnds;
+        leaseExpiries[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : leaseEnds;
     }
 
     /// <summary>Records a certain death, which needs no wait for the lease. A process that is still a member counts as gone once it is removed.</summary>
-    public void Died(NodeDied died)
+    public void RecordDeath(NodeDied died)
     {
         dead[died.Node] = died.StoppedBy;
-        if (!links.ContainsKey(died.Node)) leftUntil[died.Node] = DateTimeOffset.MinValue;
+        if (!links.ContainsKey(died.Node)) leaseExpiries[died.Node] = DateTimeOffset.MinValue;
     }
 
-    public DateTimeOffset? NextGone => leftUntil.Count == 0 ? null : leftUntil.Values.Min();
+    public DateTimeOffset? NextGone => leaseExpiries.Count == 0 ? null : leaseExpiries.Values.Min();
 
     /// <summary>Removes and returns the former members whose last lease has expired.</summary>
     /// <param name="list">The membership table. Null if the cluster has none.</param>
     public IReadOnlyList<NodeGone> TakeGone(DateTimeOffset now, MemberList? list)
     {
-        var gone = leftUntil.Where(x => x.Value <= now).Select(x => x.Key).ToList();
-        foreach (var incarnation in gone) leftUntil.Remove(incarnation);
-        return [.. gone.Select(g => list?.TakingOut(g) is { Free: false } && !dead.ContainsKey(g) ? NodeGone.WithoutWord(g) : new NodeGone(g, dead.GetValueOrDefault(g)))];
+        var gone = leaseExpiries.Where(x => x.Value <= now).Select(x => x.Key).ToList();
+        foreach (var incarnation in gone) leaseExpiries.Remove(incarnation);
+        return [.. gone.Select(g => list?.FindDowning(g) is { Free: false } && !dead.ContainsKey(g) ? NodeGone.Unfenced(g) : new NodeGone(g, dead.GetValueOrDefault(g)))];
     }
 
     /// <summary>Processes that may still start armed attempts.</summary>
-    public ImmutableHashSet<Incarnation> MayAct(DateTimeOffset now) => [.. links.Keys, .. leftUntil.Where(x => x.Value > now).Select(x => x.Key)];
+    public ImmutableHashSet<Incarnation> GetPossiblyActive(DateTimeOffset now) => [.. links.Keys, .. leaseExpiries.Where(x => x.Value > now).Select(x => x.Key)];
 }

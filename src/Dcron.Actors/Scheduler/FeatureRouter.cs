@@ -15,7 +15,7 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
 
     public void Start()
     {
-        foreach (var feature in features.Where(feature => !feature.StartsOnDemand)) ActorOf(feature);
+        foreach (var feature in features.Where(feature => !feature.StartsOnDemand)) GetOrStartActor(feature);
     }
 
     public bool Accepts(object message) => Recipients(message).Any();
@@ -24,7 +24,7 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
     public bool Forward(object message)
     {
         var recipients = Recipients(message).ToList();
-        foreach (var feature in recipients) ActorOf(feature).Forward(message);
+        foreach (var feature in recipients) GetOrStartActor(feature).Forward(message);
         return recipients.Count > 0;
     }
 
@@ -35,7 +35,7 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
         foreach (var subscriber in subscribers.Values) subscriber.Tell(facts);
     }
 
-    public void Keep(StatusPart part) => status[part.Feature] = part;
+    public void UpdateStatus(StatusPart part) => status[part.Feature] = part;
 
     public bool AwaitsStatusOf(SchedulerFeature feature) => !status.ContainsKey(feature.Name) && features.Contains(feature);
 
@@ -43,5 +43,5 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
 
     private IEnumerable<SchedulerFeature> Recipients(object message) => features.Where(feature => feature.Accepts?.Invoke(message) == true);
 
-    private IActorRef ActorOf(SchedulerFeature feature) => started.GetValueOrDefault(feature.Name) ?? (started[feature.Name] = start(feature));
+    private IActorRef GetOrStartActor(SchedulerFeature feature) => started.GetValueOrDefault(feature.Name) ?? (started[feature.Name] = start(feature));
 }

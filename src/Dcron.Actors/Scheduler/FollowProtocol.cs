@@ -7,15 +7,15 @@ namespace Dcron.Actors.Scheduler;
 
 /// <summary>Scheduler to partitions: each job's dependents. A partition starts no round before it has received this.</summary>
 /// <param name="Changed">The parents whose dependents have changed. Null if any may have.</param>
-internal sealed record DependentsKnown(ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers, ImmutableHashSet<JobId>? Changed = null);
+internal sealed record DependentsKnown(ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents, ImmutableHashSet<JobId>? Changed = null);
 
 /// <summary>Partition to scheduler: the job was saved with these parents.</summary>
 /// <param name="Reservation">The reservation of the command that this answers, or 0 if there is none.</param>
 internal sealed record ParentsSaved(JobId Job, long Reservation, ImmutableArray<JobId> Parents);
 
-/// <summary>Results of a parent job, sent through the scheduler to a dependent job's partition. Resent until answered by <see cref="EndsHeard"/>.</summary>
+/// <summary>Results of a parent job, sent through the scheduler to a dependent job's partition. Resent until answered by <see cref="ParentResultsAcknowledged"/>.</summary>
 /// <param name="Ends">All results that the dependent job has not acknowledged, oldest first.</param>
-internal sealed record ParentEnds(JobId Follower, JobId Parent, long Epoch, ImmutableArray<UndeliveredEnd> Ends);
+internal sealed record ParentResults(JobId Dependent, JobId Parent, long Epoch, ImmutableArray<UndeliveredEnd> Ends);
 
 /// <summary>The dependent job has persisted all results up to this number, or no longer exists.</summary>
-internal sealed record EndsHeard(JobId Parent, JobId Follower, long Epoch, long Number);
+internal sealed record ParentResultsAcknowledged(JobId Parent, JobId Dependent, long Epoch, long Number);

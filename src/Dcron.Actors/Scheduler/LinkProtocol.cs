@@ -46,7 +46,7 @@ internal sealed record NodeLeaving(Incarnation On);
 internal sealed record NodeGone(Incarnation On, DateTimeOffset? StoppedBy = null)
 {
     /// <summary>For a node that may still start its armed attempts whenever they are due. Only that node can report what it ran.</summary>
-    public static NodeGone WithoutWord(Incarnation on) => new(on, DateTimeOffset.MaxValue);
+    public static NodeGone Unfenced(Incarnation on) => new(on, DateTimeOffset.MaxValue);
 }
 
 /// <summary>To partitions: these executors are members; any other that an open attempt names is gone.</summary>
@@ -77,14 +77,14 @@ internal sealed record PartitionDown(int Index);
 
 /// <summary>A client's command, routed from the scheduler to a partition.</summary>
 /// <param name="Reservation">The number for the <see cref="ParentsSaved"/> that must follow, or 0 if none is required.</param>
-internal sealed record Asked(JobCommand Command, IActorRef Asker, long Reservation = 0);
+internal sealed record RoutedCommand(JobCommand Command, IActorRef Asker, long Reservation = 0);
 
-/// <summary>Pause actor to partitions: the current rules. Answered by <see cref="PausesFollowed"/> once they apply to every job and no revocation is pending.</summary>
-internal sealed record FollowPauses(PauseRules Rules, IActorRef Asker);
+/// <summary>Pause actor to partitions: the current rules. Answered by <see cref="PausesApplied"/> once they apply to every job and no revocation is pending.</summary>
+internal sealed record ApplyPauses(PauseRules Rules, IActorRef Asker);
 
 /// <summary>Partition to the pause actor.</summary>
 /// <param name="Unreached">Nodes that did not confirm the revocations in time.</param>
-internal sealed record PausesFollowed(int Index, long Version, IReadOnlyList<string> Unreached);
+internal sealed record PausesApplied(int Index, long Version, IReadOnlyList<string> Unreached);
 
 /// <summary>Partition to scheduler: it has jobs that are placed by load, and needs <see cref="NodeLoads"/>.</summary>
 internal sealed record LoadsWanted;
@@ -94,20 +94,20 @@ internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 
 /// <summary>Partition to scheduler: the slot usage of changed jobs. Sent only if there are concurrency limits.</summary>
 /// <param name="Began">For a full report, the journal sequence number at which the partition started. Null for an incremental one.</param>
-/// <param name="HeardGrant">The last grant that the partition has applied.</param>
-internal sealed record SlotsNoted(int Index, long? Began, long HeardGrant, ImmutableArray<JobSlots> Jobs)
+/// <param name="LastAppliedGrant">The last grant that the partition has applied.</param>
+internal sealed record SlotsReported(int Index, long? Began, long LastAppliedGrant, ImmutableArray<JobSlots> Jobs)
 {
     /// <summary>The limits by which the partition counted, compared by reference.</summary>
     public SlotLimits? Limits { get; init; }
 }
 
-/// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsNoted"/> for all of its jobs.</summary>
+/// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsReported"/> for all of its jobs.</summary>
 internal sealed record LimitsChanged(SlotLimits Limits);
 
-/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsNoted"/>.</summary>
+/// <summary>Scheduler to partition: these attempts have been granted a slot. Answered by <see cref="SlotsReported"/>.</summary>
 /// <param name="Began">The start that the partition last reported. If it has restarted since, the slots may have gone to other attempts.</param>
 /// <param name="Number">The number of the last of these grants.</param>
 internal sealed record SlotsGranted(long Began, long Number, ImmutableArray<AttemptId> Attempts);
 
 /// <summary>Partition to scheduler, with each heartbeat: its journal statistics.</summary>
-internal sealed record JournalNoted(int Index, JournalView Journal);
+internal sealed record JournalReported(int Index, JournalView Journal);

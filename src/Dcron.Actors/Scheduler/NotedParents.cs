@@ -8,32 +8,32 @@ internal sealed class NotedParents
 {
     private const int SaveAfterNotes = 1000;
 
-    private HashSet<(JobId Follower, JobId Parent)>? noted;
-    private int notesSinceSave;
+    private HashSet<(JobId Dependent, JobId Parent)>? edges;
+    private int entriesSinceSave;
 
     /// <summary>False if the journal has never held the complete set.</summary>
-    public bool IsKnown => noted is not null;
+    public bool IsKnown => edges is not null;
 
     /// <summary>All dependencies, for the snapshot. Null if unknown.</summary>
     public ImmutableArray<ParentsNoted>? All =>
-        noted is null ? null : [.. noted.GroupBy(n => n.Follower, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
+        edges is null ? null : [.. edges.GroupBy(n => n.Dependent, n => n.Parent).Select(g => new ParentsNoted(g.Key, [.. g]))];
 
     /// <summary>Whether enough entries have accumulated to justify a snapshot.</summary>
-    public bool IsSaveDue => noted is not null && notesSinceSave >= Math.Max(SaveAfterNotes, noted.Count / 10);
+    public bool IsSaveDue => edges is not null && entriesSinceSave >= Math.Max(SaveAfterNotes, edges.Count / 10);
 
-    public bool Has(JobId job, ImmutableArray<JobId> parents) => noted is not null && parents.All(parent => noted.Contains((job, parent)));
+    public bool Has(JobId job, ImmutableArray<JobId> parents) => edges is not null && parents.All(parent => edges.Contains((job, parent)));
 
     public void Recover(ImmutableArray<ParentsNoted>? saved)
     {
-        noted = saved is null ? null : [];
-        foreach (var job in saved ?? []) Note(job);
-        notesSinceSave = 0;
+        edges = saved is null ? null : [];
+        foreach (var job in saved ?? []) Add(job);
+        entriesSinceSave = 0;
     }
 
-    public void Note(ParentsNoted job)
+    public void Add(ParentsNoted job)
     {
-        noted?.UnionWith(job.Parents.Select(parent => (job.Job, parent)));
-        notesSinceSave++;
+        edges?.UnionWith(job.Parents.Select(parent => (job.Job, parent)));
+        entriesSinceSave++;
     }
 
     /// <summary>Drops obsolete dependencies before a snapshot. One that returns is recorded again.</summary>
@@ -41,8 +41,8 @@ internal sealed class NotedParents
     public void KeepOnly(IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> present)
     {
         var now = present.SelectMany(job => job.Value.Select(parent => (job.Key, parent))).ToHashSet();
-        if (noted is null) noted = now;
-        else noted.IntersectWith(now);
-        notesSinceSave = 0;
+        if (edges is null) edges = now;
+        else edges.IntersectWith(now);
+        entriesSinceSave = 0;
     }
 }

@@ -17,7 +17,7 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
 
     private readonly IActorRef scheduler = scheduler;
-    private readonly Acknowledgements followed = new(partitions.Count);
+    private readonly Acknowledgements acknowledgements = new(partitions.Count);
     private PauseRules rules = PauseRules.None;
 
     public static SchedulerFeature Feature { get; } = new(
@@ -32,37 +32,37 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
         return true;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
         SaveState(rules);
         // The initial pause is persisted before the partitions receive any rules. The scheduler gets the answer.
-        if (Facts.InitialPause is not { } asked) TellAll();
-        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) Answer(scheduler, JobChange.None, existing);
+        if (Facts.InitialPause is not { } asked) SendToAllPartitions();
+        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) AnswerWhenApplied(scheduler, JobChange.None, existing);
         else Set(asked, scheduler);
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
             case SetPause m: Set(m, Sender); return true;
             case LiftPause m: Lift(m); return true;
             case ReadBackup: Sender.Tell(new BackupPage { Pauses = rules.Rules }); return true;
-            case PausesFollowed m: followed.Note(m.Index, m.Version, m.Unreached); SetTimer(); return true;
-            case PartitionUp m: followed.AskAgain(m.Index); TellDue(); return true;
-            case Wake: LiftOver(); TellDue(); return true;
+            case PausesApplied m: acknowledgements.Acknowledge(m.Index, m.Version, m.Unreached); SetTimer(); return true;
+            case PartitionUp m: acknowledgements.RequestFrom(m.Index); SendDueMessages(); return true;
+            case Wake: LiftExpired(); SendDueMessages(); return true;
             default: return false;
         }
     }
 
     private void Set(SetPause asked, IActorRef asker)
     {
-        var known = rules.Find(PauseRule.IdOf(asked.Label));
+        var known = rules.Find(PauseRule.GetId(asked.Label));
         var at = asked.At ?? known?.At ?? Clock.Now();
         var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until) { ByAdministrator = asked.ByAdministrator };
-        if (rule == known) Answer(asker, JobChange.None, rule);
+        if (rule == known) AnswerWhenApplied(asker, JobChange.None, rule);
         else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"Label pauses would exceed {MaxBytes} bytes in total. Resume some of them first."));
-        else Change(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
+        else PersistChange(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
 
     // The pause of all jobs is the emergency stop, so it is never refused.
@@ -70,43 +70,43 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
 
     private void Lift(LiftPause asked)
     {
-        if (rules.Find(asked.Id) is { } rule) Change(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
-        else Answer(Sender, JobChange.None, rule: null);
+        if (rules.Find(asked.Id) is { } rule) PersistChange(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
+        else AnswerWhenApplied(Sender, JobChange.None, rule: null);
     }
 
-    private void LiftOver()
+    private void LiftExpired()
     {
         var now = Clock.Now();
-        if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } over) Change(rules.Without(over.Id), ActorRefs.Nobody, JobChange.Deleted, over);
+        if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } expired) PersistChange(rules.Without(expired.Id), ActorRefs.Nobody, JobChange.Deleted, expired);
     }
 
-    private void Change(PauseRules next, IActorRef asker, JobChange change, PauseRule rule) => Persist(next, _ =>
+    private void PersistChange(PauseRules next, IActorRef asker, JobChange change, PauseRule rule) => Persist(next, _ =>
     {
         rules = next;
-        Log.Info(change == JobChange.Deleted ? "Resumed: {0}." : "Paused: {0}.", rule.Covers);
-        Answer(asker, change, rule);
+        Log.Info(change == JobChange.Deleted ? "Resumed: {0}." : "Paused: {0}.", rule.ScopeDescription);
+        AnswerWhenApplied(asker, change, rule);
     });
 
     // Wait even if nothing changed: the request may be a retry of one whose revocations are still unconfirmed.
-    private void Answer(IActorRef asker, JobChange change, PauseRule? rule)
+    private void AnswerWhenApplied(IActorRef asker, JobChange change, PauseRule? rule)
     {
-        TellAll();
-        followed.WhenAll(unreached => asker.Tell(new PauseAnswer(change, rule, unreached)));
+        SendToAllPartitions();
+        acknowledgements.WhenAllAcknowledged(unreached => asker.Tell(new PauseAnswer(change, rule, unreached)));
     }
 
-    private void TellAll()
+    private void SendToAllPartitions()
     {
         var current = rules.Rules;
         scheduler.Tell(new StatusPart(Feature.Name, status => status with { Pauses = current }));
-        followed.Ask(rules.Version);
-        TellDue();
+        acknowledgements.RequestFromAll(rules.Version);
+        SendDueMessages();
     }
 
-    private void TellDue()
+    private void SendDueMessages()
     {
-        foreach (var partition in followed.TakeDue(Clock.Now())) partitions[partition].Tell(new FollowPauses(rules, Self));
+        foreach (var partition in acknowledgements.TakeDue(Clock.Now())) partitions[partition].Tell(new ApplyPauses(rules, Self));
         SetTimer();
     }
 
-    private void SetTimer() => Timer.At(Instants.Earliest(rules.Rules.Min(r => r.Until), followed.Next));
+    private void SetTimer() => Timer.WakeAt(Instants.Earliest(rules.Rules.Min(r => r.Until), acknowledgements.NextResendAt));
 }

@@ -30,11 +30,11 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
         if (job.UpdatedAt > after && job.Revision > 1) return true;
         if (through - job.Last[0].At < IdleAfter) return false;
 
-        var offset = TimeSpan.FromMinutes((long)(StableHash.Of(job.Name.Value) % MinutesPerDay));
+        var offset = TimeSpan.FromMinutes((long)(StableHash.Compute(job.Name.Value) % MinutesPerDay));
         return (after + offset).UtcDateTime.Date != (through + offset).UtcDateTime.Date;
     }
 
-    protected override void PreStart() => timer.At(reviewedAt + Interval);
+    protected override void PreStart() => timer.WakeAt(reviewedAt + Interval);
 
     protected override void PostStop() => timer.Dispose();
 
@@ -52,13 +52,13 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
     private void Review()
     {
         var (after, through) = (reviewedAt, clock.Now());
-        if (through.Reaches(after + Interval, Interval))
+        if (through.HasReached(after + Interval, Interval))
         {
             reviewedAt = through;
             foreach (var partition in partitions) partition.Tell(new PartitionQuery(Select, Self));
         }
 
-        timer.At(reviewedAt + Interval);
+        timer.WakeAt(reviewedAt + Interval);
 
         TrimJobs Select(Partition partition, DateTimeOffset now) =>
             new(partition.Jobs.Unsteady.Where(job => IsDue(job, after, through)).ToDictionary(job => job.Name, job => job.Definition.History));

@@ -27,22 +27,22 @@ internal sealed partial class SchedulerActor
         switch (e)
         {
             case ClusterEvent.MemberUp or ClusterEvent.MemberWeaklyUp:
-                LinkTo(member);
+                GetOrCreateLink(member);
                 break;
             case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
                 // A new scheduler may find the member already leaving, and still needs its results.
-                LinkTo(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
+                GetOrCreateLink(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
                 break;
             case ClusterEvent.MemberRemoved:
                 if (members.LinkOf(member) is { } link) Context.Stop(link);
                 TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
-                members.Remove(member, clock.Now() + settings.Warrant);
+                members.Remove(member, clock.Now() + settings.Lease);
                 SetTimer();
                 break;
         }
     }
 
-    private IActorRef LinkTo(Member member)
+    private IActorRef GetOrCreateLink(Member member)
     {
         if (members.LinkOf(member) is { } known) return known;
         var node = new NodeInfo(ClusterMembers.NameOf(member), ClusterMembers.ProcessOf(member), NodeRoles.TagsOf(member.Roles));
@@ -56,31 +56,31 @@ internal sealed partial class SchedulerActor
     private void OnNodeReady(NodeReady ready)
     {
         // An executor that reconnects within this term reports the current term, which says nothing about earlier ones.
-        if (ready.PreviousTerm < state.Term) start.NoteTerm(ready.PreviousTerm);
+        if (ready.PreviousTerm < state.Term) start.RecordEarlierTerm(ready.PreviousTerm);
         if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
-        start.NoteNode();
-        SettleStart();
+        start.RecordNodeUp();
+        CheckClusterStart();
     }
 
-    private NodesKnown Known(ExecutorRegistry read) => new(members.MayAct(clock.Now()).Union(read.Nodes.Keys)) { List = list };
+    private NodesKnown BuildNodesKnown(ExecutorRegistry read) => new(members.GetPossiblyActive(clock.Now()).Union(read.Nodes.Keys)) { List = membershipTable };
 
-    private NodesAwaited Awaited(ExecutorRegistry read) =>
-        new([.. members.MayAct(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
+    private NodesAwaited BuildNodesAwaited(ExecutorRegistry read) =>
+        new([.. members.GetPossiblyActive(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
 
-    private void OnRegistry(RegistryPersisted kept)
+    private void OnRegistry(RegistryPersisted persisted)
     {
-        var ends = kept.Ends.ToDictionary(end => end.Process, end => end.StoppedBy);
-        foreach (var barred in kept.Roll.Barred.Keys) Unlink(barred, gone: null);
+        var ends = persisted.Absences.ToDictionary(end => end.Process, end => end.StoppedBy);
+        foreach (var barred in persisted.Registry.Barred.Keys) Unlink(barred, gone: null);
         foreach (var (process, node) in (registry ?? ExecutorRegistry.Empty).Nodes)
         {
-            if (kept.Roll.Nodes.ContainsKey(process)) continue;
+            if (persisted.Registry.Nodes.ContainsKey(process)) continue;
             var stoppedBy = ends.GetValueOrDefault(process);
-            var isFree = linkedThatAnswered.Remove(process) || stoppedBy is not null || !node.MayFollowOthers(list);
-            Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.WithoutWord(process));
+            var isFree = linkedThatAnswered.Remove(process) || stoppedBy is not null || !node.MayHaveLeaseFromOldCluster(membershipTable);
+            Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.Unfenced(process));
         }
 
-        if (registry is null) TellPartitions(Awaited(kept.Roll));
-        registry = kept.Roll;
+        if (registry is null) TellPartitions(BuildNodesAwaited(persisted.Registry));
+        registry = persisted.Registry;
         features.Publish(Facts);
         SetTimer();
     }
@@ -89,10 +89,10 @@ internal sealed partial class SchedulerActor
     {
         if (!linked.TryGetValue(routed.Node.Process, out var link))
         {
-            if (routed.Hub is null) return;
+            if (routed.Gateway is null) return;
             var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
             // Avoid the expression overload of Props.Create, which is too slow for thousands of links.
-            linked[node.Incarnation] = link = Context.ActorOf(Props.Create<ExecutorLink>(state.Term, node, routed.Hub, partitions, clock));
+            linked[node.Incarnation] = link = Context.ActorOf(Props.Create<ExecutorLink>(state.Term, node, routed.Gateway, partitions, clock));
         }
 
         link.Tell(routed);

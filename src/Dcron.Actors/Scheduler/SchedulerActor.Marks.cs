@@ -11,16 +11,16 @@ internal sealed partial class SchedulerActor
 {
     private void AwaitFormat(JobCommand.MarkSucceeded mark, FormatGate gate)
     {
-        var asked = new Asked(mark, Sender);
-        _ = gate.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
-            new MarkAtGate(asked, passed ? null : FormatGate.ExplainMarkRefusal(gate.HoldersOf(StoreFormat.V3))));
+        var asked = new RoutedCommand(mark, Sender);
+        _ = gate.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+            new MarkFormatDecided(asked, passed ? null : FormatGate.ExplainMarkRefusal(gate.GetBlockingNodes(StoreFormat.V3))));
     }
 
-    private void Mark(MarkAtGate mark)
+    private void OnMarkFormatDecided(MarkFormatDecided mark)
     {
         if (mark.Refusal is { } refusal) mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
         else Route(mark.Asked.Command.Job, mark.Asked);
     }
 
-    private sealed record MarkAtGate(Asked Asked, string? Refusal) : INoSerializationVerificationNeeded;
+    private sealed record MarkFormatDecided(RoutedCommand Asked, string? Refusal) : INoSerializationVerificationNeeded;
 }

@@ -27,7 +27,7 @@ internal sealed partial class SchedulerActor
 
         if (notice.CatchUp || known?.At >= notice.At) return known;
 
-        var rollback = StoreRollback.Of(Instants.Earlier(notice.At, now), settings.ArmAhead);
+        var rollback = StoreRollback.Create(Instants.Earlier(notice.At, now), settings.ArmAhead);
         log.Warning(
             "The store was rolled back. At-most-once jobs skip their unrecorded due times through {0}; use 'dcron job backfill' to run them.",
             Instants.Text(rollback.Through));

@@ -16,9 +16,9 @@ internal sealed partial class SchedulerActor
     // Created lazily, because the partition count is known only after recovery.
     private SlotGrants Slots => grants ??= new SlotGrants(limits, state.Partitions);
 
-    private void FollowLimits()
+    private void SubscribeToLimits()
     {
-        var (self, reloaded) = (Self, ReloadedSettings.Of(Context.System).Limits);
+        var (self, reloaded) = (Self, ReloadedSettings.For(Context.System).Limits);
         limits = reloaded.Value ?? limits;
         limitReloads = reloaded.Subscribe(next =>
         {
@@ -34,17 +34,17 @@ internal sealed partial class SchedulerActor
         TellPartitions(changed);
     }
 
-    private void OnSlotsNoted(SlotsNoted noted)
+    private void OnSlotsReported(SlotsReported report)
     {
         // The partition reports everything again when it has the current limits.
-        if (!ReferenceEquals(noted.Limits, limits)) return;
-        Slots.Note(noted);
+        if (!ReferenceEquals(report.Limits, limits)) return;
+        Slots.ApplyReport(report);
         GrantSlots();
-        meters.Note(Slots.Limits);
+        meters.UpdateGauges(Slots.Limits);
     }
 
     private void GrantSlots()
     {
-        foreach (var (partition, granted) in Slots.Take(clock.Now())) partitions[partition].Tell(granted);
+        foreach (var (partition, granted) in Slots.TakeGrants(clock.Now())) partitions[partition].Tell(granted);
     }
 }

@@ -36,23 +36,23 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly ExecutorMembers members = new();
     private readonly ClusterStart start = new();
     private readonly LoadWatch loads = new();
-    private readonly DependencyState follows;
+    private readonly DependencyState dependencies;
     private readonly WaitingPuts puts;
     private readonly SortedDictionary<int, JournalView> journals = [];
     private readonly HashSet<int> partitionsUp = [];
     private IReadOnlyList<IActorRef> partitions = [];
-    private bool mayBegin;
-    private MemberList? list;
-    private TimeSpan? beganAfter;
-    private bool knownTold;
-    private long snapshot;
+    private bool isMembershipVerified;
+    private MemberList? membershipTable;
+    private TimeSpan? termWriteDuration;
+    private bool hasSentNodesKnown;
+    private long snapshotSequenceNr;
 
     public SchedulerActor(DcronSettings settings, PartitionOptions options, IReadOnlyList<SchedulerFeature> features, TimeProvider clock)
     {
         (this.settings, this.options, this.clock) = (settings, options, clock);
         this.features = new FeatureRouter(features, StartFeature);
-        registry = settings.TakesLinks ? null : ExecutorRegistry.Empty;
-        follows = new DependencyState(state.Parents);
+        registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
+        dependencies = new DependencyState(state.Parents);
         puts = new WaitingPuts(settings.ClientTimeout);
         timer = new WakeTimer(clock, Self);
         limits = settings.Limits;
@@ -60,12 +60,12 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     public override string PersistenceId => "scheduler";
 
-    private DateTimeOffset Since => state.Terms[^1].At;
+    private DateTimeOffset TermStartedAt => state.Terms[^1].At;
 
     // One lease period into the term, executors that left before it can no longer start anything.
-    private DateTimeOffset KnownAt => Since + settings.Warrant;
+    private DateTimeOffset OldLeasesExpireAt => TermStartedAt + settings.Lease;
 
-    private SchedulerFacts Facts => new(list, registry ?? ExecutorRegistry.Empty, initialPause);
+    private SchedulerFacts Facts => new(membershipTable, registry ?? ExecutorRegistry.Empty, initialPause);
 
     protected override void PostStop()
     {
@@ -89,7 +89,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         switch (message)
         {
             case SnapshotOffer { Snapshot: SchedulerSnapshot saved }: state.Recover(saved); break;
-            case RecoveryCompleted: AskWhetherItBelongs(); break;
+            case RecoveryCompleted: VerifyMembershipAndBeginTerm(); break;
             default:
                 if (!state.Apply(message)) throw new InvalidOperationException($"Scheduler: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
                 break;
@@ -97,16 +97,16 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     }
 
     // A node that was suspended may not know that another scheduler is active. The journal would still let it begin a term, which would fence that scheduler.
-    private void AskWhetherItBelongs()
+    private void VerifyMembershipAndBeginTerm()
     {
-        if (settings.KeepsList) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new AskBelongs());
+        if (settings.UsesMembershipTable) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership());
         else BeginTerm();
-        mayBegin = !settings.KeepsList;
+        isMembershipVerified = !settings.UsesMembershipTable;
     }
 
-    private void BeginTerm(MemberList? belongsTo)
+    private void BeginTerm(MemberList? table)
     {
-        (mayBegin, list) = (true, belongsTo);
+        (isMembershipVerified, membershipTable) = (true, table);
         Stash.UnstashAll();
         BeginTerm();
     }
@@ -120,22 +120,22 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         Persist(new TermBegan(state.Term + 1, settings.NodeName, now) { Rollback = ReadRollback(now) }, e =>
         {
             state.Apply(e);
-            beganAfter = clock.Now() - e.At;
-            Begun();
+            termWriteDuration = clock.Now() - e.At;
+            OnTermBegan();
         });
     }
 
-    private void Begun()
+    private void OnTermBegan()
     {
         log.Info("Term {0} began on node {1}.", state.Term, settings.NodeName);
         if (state.Partitions != settings.Partitions)
             log.Warning("This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.", state.Partitions, settings.Partitions);
-        follows.TakeOver();
-        FollowLimits();
+        dependencies.BeginTerm();
+        SubscribeToLimits();
         partitions = [.. Enumerable.Range(0, state.Partitions).Select(StartPartition)];
         features.Start();
         if (initialPause is null) DeleteRollbackNotice();
-        mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(Since, state.Term, settings.NodeName)])));
+        mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(TermStartedAt, state.Term, settings.NodeName)])));
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
         Context.System.EventStream.Subscribe(Self, typeof(MemberList));
         Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}").Tell(new AskDead());
@@ -163,60 +163,60 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     }
 
     private IActorRef StartFeature(SchedulerFeature feature) =>
-        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, Since, Self, partitions, settings, Context.System, clock, options.Formats)), feature.Name);
+        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, TermStartedAt, Self, partitions, settings, Context.System, clock, options.Formats)), feature.Name);
 
     protected override void OnCommand(object message)
     {
-        if (mayBegin) Obey(message);
-        else if (message is Belongs m) BeginTerm(m.List);
+        if (isMembershipVerified) Dispatch(message);
+        else if (message is MembershipVerified m) BeginTerm(m.List);
         else Stash.Stash();
     }
 
-    private void Obey(object message)
+    private void Dispatch(object message)
     {
         switch (message)
         {
             // From clients, about jobs.
             case JobCommand.Put m: Put(m, Sender, mayWait: true); break;
-            case JobCommand.Delete m: Overtake(m, Sender); break;
+            case JobCommand.Delete m: SupersedeAndRoute(m, Sender); break;
             case JobCommand.MarkSucceeded m when options.Formats is { } gate: AwaitFormat(m, gate); break;
-            case MarkAtGate m: Mark(m); break;
-            case JobCommand m: Route(m.Job, new Asked(m, Sender)); break;
-            case FindJob m: Route(m.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
-            case AskOpen m: Route(m.Id.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
-            case AskEarlier m: Route(m.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
-            case ListJobs m: List(m); break;
-            case Listed m: m.Asker.Tell(m.Answer); break;
+            case MarkFormatDecided m: OnMarkFormatDecided(m); break;
+            case JobCommand m: Route(m.Job, new RoutedCommand(m, Sender)); break;
+            case FindJob m: Route(m.Job, new PartitionQuery(m.Evaluate, Sender)); break;
+            case AskOpen m: Route(m.Id.Job, new PartitionQuery(m.Evaluate, Sender)); break;
+            case AskEarlier m: Route(m.Job, new PartitionQuery(m.Evaluate, Sender)); break;
+            case ListJobs m: ListAllPartitions(m); break;
+            case ListCompleted m: m.Asker.Tell(m.Answer); break;
             case ListFailed m: log.Warning(m.Cause, "Could not list jobs: a partition did not respond. The request gets no response."); break;
-            case FollowJobs m: Follow(m); break;
+            case FollowJobs m: SubscribeProjection(m); break;
             case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
-                partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.PageOf, Sender));
+                partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.BuildPage, Sender));
                 break;
 
             // From clients, about the cluster.
-            case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
-            case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
+            case DrainNode m: ApplyDrainDecision(DrainRules.Decide(state.Drains, m, clock.Now())); break;
+            case UndrainNode m: ApplyDrainDecision(DrainRules.Decide(state.Drains, m)); break;
             case DownNodes m: TellPartitions(m); break;
             case ReadBackup { Part: BackupPart.Drains }: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
             // Until the pauses have been read from the journal, the answer would claim that there are none.
             case ShowScheduler when features.AwaitsStatusOf(PauseActor.Feature): Stash.Stash(); break;
-            case ShowScheduler: Sender.Tell(Show()); break;
-            case AskQueue m: Sender.Tell(Slots.Show(m, clock.Now())); break;
+            case ShowScheduler: Sender.Tell(BuildStatus()); break;
+            case AskQueue m: Sender.Tell(Slots.BuildQueueView(m, clock.Now())); break;
 
             // From its partitions and features.
             case PartitionUp m: OnPartitionUp(m); break;
             case PartitionDown m: OnPartitionDown(m); break;
             case SubscribeToFacts: features.Subscribe(Sender, Facts); break;
-            case StatusPart m: features.Keep(m); Stash.UnstashAll(); break;
-            case JournalNoted m: journals[m.Index] = m.Journal; break;
+            case StatusPart m: features.UpdateStatus(m); Stash.UnstashAll(); break;
+            case JournalReported m: journals[m.Index] = m.Journal; break;
             case PauseAnswer: DeleteRollbackNotice(); break;
-            case ParentsSaved m: follows.Take(m); TellFollowers(); break;
-            case ParentEnds m: Route(m.Follower, m); break;
-            case EndsHeard m: Route(m.Parent, m); break;
-            case Inquiry m: Route(m.Next ?? m.Follower, m); break;
-            case SlotsNoted m: OnSlotsNoted(m); break;
+            case ParentsSaved m: dependencies.HandleParentsSaved(m); PublishDependents(); break;
+            case ParentResults m: Route(m.Dependent, m); break;
+            case ParentResultsAcknowledged m: Route(m.Parent, m); break;
+            case UpstreamProbe m: Route(m.Next ?? m.Dependent, m); break;
+            case SlotsReported m: OnSlotsReported(m); break;
             case LimitsChanged m: OnLimitsChanged(m); break;
-            case LoadsWanted: loads.Want(clock.Now()); SetTimer(); break;
+            case LoadsWanted: loads.Enable(clock.Now()); SetTimer(); break;
 
             // About nodes.
             case ClusterEvent.IMemberEvent m: OnMember(m); break;
@@ -225,16 +225,16 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case RegistryPersisted m: OnRegistry(m); break;
             case LinkRouted m: OnRoute(m); break;
             case NodeReady m: OnNodeReady(m); break;
-            case NodeDied m: members.Died(m); SetTimer(); break;
-            case MemberList m: list = m; features.Publish(Facts); break;
+            case NodeDied m: members.RecordDeath(m); SetTimer(); break;
+            case MemberList m: membershipTable = m; features.Publish(Facts); break;
             case NodesShown m: TellPartitions(new NodeLoads(m.Nodes)); break;
-            case TermKnown m: start.NoteTerm(m.Term); Directory.Tell(new TermKnown(state.Term)); break;
+            case TermKnown m: start.RecordEarlierTerm(m.Term); Directory.Tell(new TermKnown(state.Term)); break;
 
             // Timers and journal events.
             case Wake: OnWake(); break;
             case FormatDecided: RetryPuts(mayWait: false); break;
-            case AskBeat m: Sender.Tell(new BeatTaken(m.Index, m.Number, null)); GrantSlots(); break;
-            case SaveSnapshotSuccess m: snapshot = m.Metadata.SequenceNr; DeleteBefore(snapshot); break;
+            case HeartbeatPing m: Sender.Tell(new HeartbeatPong(m.Index, m.Number, null)); GrantSlots(); break;
+            case SaveSnapshotSuccess m: snapshotSequenceNr = m.Metadata.SequenceNr; DeleteBefore(snapshotSequenceNr); break;
             case SaveSnapshotFailure m: log.Warning(m.Cause, "The scheduler's snapshot could not be saved."); break;
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;
             default:
@@ -252,27 +252,27 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         foreach (var partition in partitions) partition.Tell(message);
     }
 
-    private void List(ListJobs query)
+    private void ListAllPartitions(ListJobs query)
     {
-        var asks = partitions.Select(p => p.Ask<JobsListed>(reply => new PartitionQuery(query.AnswerIn, reply), settings.ClientTimeout, CancellationToken.None));
+        var asks = partitions.Select(p => p.Ask<JobsListed>(reply => new PartitionQuery(query.Evaluate, reply), settings.ClientTimeout, CancellationToken.None));
         var asker = Sender;
-        _ = MergeAsync().PipeTo(Self, success: jobs => new Listed(AnswerLimit.For(asker, jobs, log), asker), failure: e => new ListFailed(e));
+        _ = MergeAsync().PipeTo(Self, success: jobs => new ListCompleted(AnswerLimit.FitForRecipient(asker, jobs, log), asker), failure: e => new ListFailed(e));
 
         async Task<JobsListed> MergeAsync() => ListedJobs.Merge(await Task.WhenAll(asks), query);
     }
 
-    private void Follow(FollowJobs follow)
+    private void SubscribeProjection(FollowJobs follow)
     {
         foreach (var (i, partition) in partitions.Index())
-            partition.Tell(new ProjectionFollows(Sender, partitions.Count, follow.Anew.Contains(i), follow.Mark));
+            partition.Tell(new ProjectionSubscribed(Sender, partitions.Count, follow.Anew.Contains(i), follow.Mark));
     }
 
-    private void TellFollowers()
+    private void PublishDependents()
     {
-        if (follows.TakeNews() is { } known) TellPartitions(known);
+        if (dependencies.TakeChanges() is { } known) TellPartitions(known);
     }
 
-    private void Change(DrainRules.Decision decision)
+    private void ApplyDrainDecision(DrainRules.Decision decision)
     {
         var asker = Sender;
         if (decision.Next is not { } next)
@@ -299,16 +299,16 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         partitionsUp.Add(up.Index);
         partition.Tell(new LimitsChanged(limits));
         partition.Tell(state.Drains);
-        if (follows.Take(up, partitions.Count)) Save();
-        TellFollowers();
-        if (follows.All is { } known) partition.Tell(known);
-        if (follows.IsComplete) RetryPuts(mayWait: true);
+        if (dependencies.HandlePartitionUp(up, partitions.Count)) Save();
+        PublishDependents();
+        if (dependencies.All is { } known) partition.Tell(known);
+        if (dependencies.IsComplete) RetryPuts(mayWait: true);
         // A restarted partition has missed earlier messages.
-        if (settings.TakesLinks && registry is { } linkedOnes) partition.Tell(Awaited(linkedOnes));
+        if (settings.AcceptsLinks && registry is { } linkedOnes) partition.Tell(BuildNodesAwaited(linkedOnes));
         foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
         features.Forward(up);
-        if (KnownAt <= clock.Now() && registry is { } read) partition.Tell(Known(read));
-        SettleStart();
+        if (OldLeasesExpireAt <= clock.Now() && registry is { } read) partition.Tell(BuildNodesKnown(read));
+        CheckClusterStart();
     }
 
     private void OnPartitionDown(PartitionDown down)
@@ -318,20 +318,20 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             + "Armed attempts still run, but its jobs are otherwise stalled until the journal is available.", down.Index);
     }
 
-    private void SettleStart()
+    private void CheckClusterStart()
     {
-        start.Settle(allPartitions: partitionsUp.Count == partitions.Count, clock.Now());
+        start.ScheduleIfReady(allPartitions: partitionsUp.Count == partitions.Count, clock.Now());
         SetTimer();
     }
 
     private void OnWake()
     {
         var now = clock.Now();
-        foreach (var gone in members.TakeGone(now, list)) TellPartitions(gone);
-        if (!knownTold && now >= KnownAt && registry is { } read)
+        foreach (var gone in members.TakeGone(now, membershipTable)) TellPartitions(gone);
+        if (!hasSentNodesKnown && now >= OldLeasesExpireAt && registry is { } read)
         {
-            knownTold = true;
-            TellPartitions(Known(read));
+            hasSentNodesKnown = true;
+            TellPartitions(BuildNodesKnown(read));
         }
 
         if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted)) TellPartitions(new ClusterStarted());
@@ -339,11 +339,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         SetTimer();
     }
 
-    private void SetTimer() => timer.At(Instants.Earliest(members.NextGone, knownTold || registry is null ? null : KnownAt, start.Next, loads.Next));
+    private void SetTimer() => timer.WakeAt(Instants.Earliest(members.NextGone, hasSentNodesKnown || registry is null ? null : OldLeasesExpireAt, start.Next, loads.Next));
 
     private void Save()
     {
-        state.Parents.KeepOnly(follows.Parents);
+        state.Parents.KeepOnly(dependencies.Parents);
         SaveSnapshot(state.Snapshot);
     }
 
@@ -353,20 +353,20 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         DeleteSnapshots(new SnapshotSelectionCriteria(saved - 1));
     }
 
-    private SchedulerShown Show()
+    private SchedulerShown BuildStatus()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return features.AddStatus(new SchedulerShown(settings.NodeName, address, state.Term, Since, partitions.Count, partitions.Count - partitionsUp.Count)
+        return features.AddStatus(new SchedulerShown(settings.NodeName, address, state.Term, TermStartedAt, partitions.Count, partitions.Count - partitionsUp.Count)
         {
             Terms = state.Terms,
-            Members = list,
+            Members = membershipTable,
             // Null would mean a release without stall detection. No symptom can have lasted long enough before the monitor's first report.
             Stalls = [],
-            Journals = [new JournalView(PersistenceId, LastSequenceNr, snapshot, beganAfter), .. journals.Values],
+            Journals = [new JournalView(PersistenceId, LastSequenceNr, snapshotSequenceNr, termWriteDuration), .. journals.Values],
         });
     }
 
-    private sealed record Listed(object Answer, IActorRef Asker);
+    private sealed record ListCompleted(object Answer, IActorRef Asker);
 
     private sealed record ListFailed(Exception Cause);
 }

@@ -14,11 +14,11 @@ internal sealed class SchedulerHeartbeat : UntypedActor
 
     private readonly long term;
     private readonly string node;
-    private readonly IReadOnlyList<IActorRef> asked;
+    private readonly IReadOnlyList<IActorRef> targets;
     private readonly Func<IReadOnlyList<ICanTell>> watchdogs;
     private readonly TimeProvider clock;
     private readonly ITimer everySecond;
-    private readonly long[] answered;
+    private readonly long[] lastAnswered;
     private readonly ExpectedDue?[] expected;
     private long number;
 
@@ -27,9 +27,9 @@ internal sealed class SchedulerHeartbeat : UntypedActor
         TimeProvider clock)
     {
         (this.term, this.node, this.watchdogs, this.clock) = (term, node, watchdogs, clock);
-        asked = [.. partitions, scheduler];
-        answered = new long[asked.Count];
-        expected = new ExpectedDue?[asked.Count];
+        targets = [.. partitions, scheduler];
+        lastAnswered = new long[targets.Count];
+        expected = new ExpectedDue?[targets.Count];
         var self = Self;
         everySecond = clock.CreateTimer(_ => self.Tell(Beat.Instance, ActorRefs.NoSender), null, TimeSpan.Zero, Second);
     }
@@ -47,8 +47,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
         switch (message)
         {
             case Beat: SendBeat(); break;
-            case BeatTaken m:
-                answered[m.Index] = Math.Max(answered[m.Index], m.Number);
+            case HeartbeatPong m:
+                lastAnswered[m.Index] = Math.Max(lastAnswered[m.Index], m.Number);
                 expected[m.Index] = m.Expected;
                 break;
             default: Unhandled(message); break;
@@ -57,16 +57,16 @@ internal sealed class SchedulerHeartbeat : UntypedActor
 
     private void SendBeat()
     {
-        var silent = Enumerable.Range(0, asked.Count).Where(i => number - answered[i] > WatchdogActor.Patience.TotalSeconds).Select(NameOf);
+        var silent = Enumerable.Range(0, targets.Count).Where(i => number - lastAnswered[i] > WatchdogActor.HeartbeatTimeout.TotalSeconds).Select(NameOf);
         var beat = new SchedulerBeat(term, node, clock.Now(), [.. silent], [.. expected.OfType<ExpectedDue>()]);
         // Send no heartbeat if the scheduler itself is stuck, or the watchdogs would consider it healthy.
-        if (!beat.Silent.Contains(NameOf(asked.Count - 1)))
+        if (!beat.Silent.Contains(NameOf(targets.Count - 1)))
             foreach (var watchdog in watchdogs()) watchdog.Tell(beat, Self);
         number++;
-        for (var i = 0; i < asked.Count; i++) asked[i].Tell(new AskBeat(i, number));
+        for (var i = 0; i < targets.Count; i++) targets[i].Tell(new HeartbeatPing(i, number));
     }
 
-    private string NameOf(int index) => index == asked.Count - 1 ? "scheduler" : $"partition {index}";
+    private string NameOf(int index) => index == targets.Count - 1 ? "scheduler" : $"partition {index}";
 
     private sealed class Beat : INotInfluenceReceiveTimeout
     {
@@ -74,8 +74,8 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     }
 }
 
-/// <summary>A ping to the scheduler or a partition. Answered by <see cref="BeatTaken"/> only if it processes messages and its journal accepts writes.</summary>
-internal sealed record AskBeat(int Index, long Number);
+/// <summary>A ping to the scheduler or a partition. Answered by <see cref="HeartbeatPong"/> only if it processes messages and its journal accepts writes.</summary>
+internal sealed record HeartbeatPing(int Index, long Number);
 
 /// <param name="Expected">The partition's next due time, if it is soon.</param>
-internal sealed record BeatTaken(int Index, long Number, ExpectedDue? Expected);
+internal sealed record HeartbeatPong(int Index, long Number, ExpectedDue? Expected);

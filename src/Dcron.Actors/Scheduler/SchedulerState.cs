@@ -36,7 +36,7 @@ internal sealed class SchedulerState
             case ClusterCreated e: Partitions = e.Partitions; return true;
             case TermBegan e: (Term, Terms) = (e.Term, [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e]); return true;
             case Drains e: Drains = e; return true;
-            case ParentsNoted e: Parents.Note(e); return true;
+            case ParentsNoted e: Parents.Add(e); return true;
             default: return false;
         }
     }

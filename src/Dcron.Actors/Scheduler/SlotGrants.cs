@@ -9,29 +9,29 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class SlotGrants(SlotLimits limits, int partitions)
 {
     private readonly SlotQueue queue = new(limits, partitions);
-    private readonly Dictionary<int, long> began = [];
+    private readonly Dictionary<int, long> partitionStarts = [];
 
     public ImmutableArray<LimitView> Limits => queue.Limits;
 
-    public void Note(SlotsNoted noted)
+    public void ApplyReport(SlotsReported report)
     {
-        if (noted.Began is { } entry)
+        if (report.Began is { } entry)
         {
-            began[noted.Index] = entry;
-            queue.Begin(noted.Index);
+            partitionStarts[report.Index] = entry;
+            queue.ResetPartition(report.Index);
         }
 
-        queue.Note(noted.Index, noted.HeardGrant, noted.Jobs);
+        queue.ApplyReport(report.Index, report.LastAppliedGrant, report.Jobs);
     }
 
     /// <summary>Returns the grants to send now. Call it periodically too, because a slot reserved for an attempt that needs several is held only for a limited time.</summary>
-    public IEnumerable<(int Partition, SlotsGranted Grants)> Take(DateTimeOffset now) =>
+    public IEnumerable<(int Partition, SlotsGranted Grants)> TakeGrants(DateTimeOffset now) =>
         from grant in queue.GrantNext(now)
         group grant by grant.Partition into part
-        select (part.Key, new SlotsGranted(began[part.Key], part.Max(g => g.Number), [.. part.Select(g => g.Place.Request.Attempt)]));
+        select (part.Key, new SlotsGranted(partitionStarts[part.Key], part.Max(g => g.Number), [.. part.Select(g => g.Place.Request.Attempt)]));
 
     /// <summary>The head of the queue, as far as it fits into a message. The limits count all waiting attempts.</summary>
-    public QueueShown Show(AskQueue asked, DateTimeOffset now)
+    public QueueShown BuildQueueView(AskQueue asked, DateTimeOffset now)
     {
         var shown = new QueueShown(queue.Limits, []);
         var room = MessageSize.MaxBytes - MessageSize.OfMessage(shown);

@@ -4,7 +4,7 @@ using Dcron.Core.Jobs;
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Put requests that wait for the dependency graph or a storage format upgrade, until they time out.</summary>
-internal sealed class WaitingPuts(TimeSpan patience)
+internal sealed class WaitingPuts(TimeSpan timeout)
 {
     private readonly List<(JobCommand.Put Put, IActorRef Asker, DateTimeOffset At)> puts = [];
 
@@ -16,7 +16,7 @@ internal sealed class WaitingPuts(TimeSpan patience)
 
     /// <summary>Removes the job's waiting requests, so that they cannot undo a later command.</summary>
     /// <returns>Their senders, each with the refusal to send.</returns>
-    public IReadOnlyList<(IActorRef Asker, JobReply.Refused Reply)> TakeOvertaken(JobId job)
+    public IReadOnlyList<(IActorRef Asker, JobReply.Refused Reply)> TakeSuperseded(JobId job)
     {
         var reply = new JobReply.Refused(
             $"job '{job}' was changed by a later request while this one was waiting for the store; check the job and retry if needed");
@@ -33,5 +33,5 @@ internal sealed class WaitingPuts(TimeSpan patience)
         return all;
     }
 
-    private void ForgetStale(DateTimeOffset now) => puts.RemoveAll(p => now - p.At >= patience);
+    private void ForgetStale(DateTimeOffset now) => puts.RemoveAll(p => now - p.At >= timeout);
 }

@@ -18,14 +18,14 @@ public sealed record DcronSettings
     public required TimeSpan NoNodeGrace { get; init; }
     public required TimeSpan RevocationTimeout { get; init; }
     public required int SnapshotAfterEvents { get; init; }
-    public required TimeSpan Warrant { get; init; }
+    public required TimeSpan Lease { get; init; }
     public required int MaxRunning { get; init; }
     public required int OutputLimit { get; init; }
     public required TimeSpan HistoryMaxAge { get; init; }
     public int HistoryPackAbove { get; init; }
     public TimeSpan TrashMaxAge { get; init; } = TimeSpan.FromDays(30);
     public required TimeSpan ClientTimeout { get; init; }
-    public required bool DeathCertificate { get; init; }
+    public required bool FastCrashDetection { get; init; }
     public required TimeSpan DoubtGrace { get; init; }
     public TimeSpan StallAfter { get; init; } = TimeSpan.FromSeconds(30);
     public required OrphanPolicy Orphans { get; init; }
@@ -41,7 +41,7 @@ public sealed record DcronSettings
     public FallbackFolder? Fallback { get; init; }
 
     /// <summary>Whether commands outlive this process, so that the scheduler must await them.</summary>
-    public bool Adopts => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
+    public bool IsAdoptionEnabled => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
 
     /// <summary>Whether the journal is on this node's disk, so that no job can start elsewhere while it is down. Its commands then need no fence.</summary>
     public bool IsOnlyScheduler { get; init; }
@@ -61,10 +61,10 @@ public sealed record DcronSettings
     public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
 
     /// <summary>Whether this node runs the membership actor, because a membership table in its shared store lists the scheduler nodes.</summary>
-    public bool KeepsList { get; init; }
+    public bool UsesMembershipTable { get; init; }
 
     /// <summary>Whether this node runs a gateway for linked executors.</summary>
-    public bool TakesLinks { get; init; }
+    public bool AcceptsLinks { get; init; }
 
     /// <summary>Records a store rollback until a scheduler has applied it. Null without a data directory.</summary>
     public RollbackFile? RollbackFile { get; init; }
@@ -73,7 +73,7 @@ public sealed record DcronSettings
     public string ClusterName { get; init; } = "dcron";
 
     /// <summary>Whether this node runs the notifier, which reports executions to external systems.</summary>
-    public bool Notifies { get; init; }
+    public bool HasNotifier { get; init; }
 
     /// <summary>The defaults: this assembly's commented reference.conf.</summary>
     public static Config Reference { get; } = ConfigurationFactory.FromResource("Dcron.Actors.reference.conf", typeof(DcronSettings).Assembly);
@@ -88,7 +88,7 @@ public sealed record DcronSettings
         NoNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
         RevocationTimeout = config.GetTimeSpan("dcron.scheduler.revocation-timeout"),
         SnapshotAfterEvents = config.GetInt("dcron.scheduler.snapshot-after-events"),
-        Warrant = config.GetTimeSpan("dcron.executor.warrant"),
+        Lease = config.GetTimeSpan("dcron.executor.warrant"),
         MaxRunning = NumberOrAuto(config, "dcron.executor.max-running") ?? ExecutorCapacity.DefaultLimit,
         MaxRunningIsConfigured = NumberOrAuto(config, "dcron.executor.max-running") is not null,
         ReservedSlots = NumberOrAuto(config, "dcron.executor.reserved-slots"),
@@ -99,14 +99,14 @@ public sealed record DcronSettings
         ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
         Runaway = new RunawayLimits(config.GetInt("dcron.scheduler.runaway.factor"), config.GetInt("dcron.scheduler.runaway.floor")),
         Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
-        DeathCertificate = config.GetBoolean("dcron.cluster.death-certificate"),
+        FastCrashDetection = config.GetBoolean("dcron.cluster.death-certificate"),
         StallAfter = config.GetTimeSpan("dcron.scheduler.stall-after"),
         DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
-        TakesLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.KnowsLinks(roles),
+        AcceptsLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.SupportsLinks(roles),
         ClusterName = config.GetString("dcron.cluster.name"),
         Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
         ReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
-        RollbackFile = RollbackFile.Of(config.GetString("dcron.data-dir"), config.GetString("dcron.node.name")),
+        RollbackFile = RollbackFile.ForNode(config.GetString("dcron.data-dir"), config.GetString("dcron.node.name")),
         StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts") : null,
     };
 

@@ -15,7 +15,7 @@ public sealed class ReloadedSettings : IExtension
 
     public Reloadable<RunnerOptions?> Runners { get; } = new(null);
 
-    public static ReloadedSettings Of(ActorSystem system) => system.WithExtension<ReloadedSettings, Provider>();
+    public static ReloadedSettings For(ActorSystem system) => system.WithExtension<ReloadedSettings, Provider>();
 
     private sealed class Provider : ExtensionIdProvider<ReloadedSettings>
     {

@@ -12,7 +12,7 @@ public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused
 public sealed record RollbackFile(string Path)
 {
     /// <summary>Null without a data directory.</summary>
-    public static RollbackFile? Of(string? dataDir, string node) =>
+    public static RollbackFile? ForNode(string? dataDir, string node) =>
         string.IsNullOrEmpty(dataDir) ? null : new RollbackFile(System.IO.Path.Combine(dataDir, $"{node}.rollback"));
 
     /// <summary>Null if the file does not exist. An unreadable file counts as the safest notice: no catch-up, and paused.</summary>

@@ -22,12 +22,12 @@ public sealed class ExecutionTraces(string cluster, double ratio)
     internal string TraceParentOf(AttemptId attempt)
     {
         var hash = HashOf(attempt.Execution.ToString());
-        return $"00-{Convert.ToHexStringLower(hash, 0, TraceBytes)}-{RunOf(attempt)}-{(IsSampled(hash) ? "01" : "00")}";
+        return $"00-{Convert.ToHexStringLower(hash, 0, TraceBytes)}-{GetRunSpanId(attempt)}-{(IsSampled(hash) ? "01" : "00")}";
     }
 
-    internal void Armed(ArmedAttempt attempt, DateTimeOffset at) => Tell(attempt, new TraceSpan("arm", attempt.PlannedAt ?? at, at));
+    internal void EmitArmSpan(ArmedAttempt attempt, DateTimeOffset at) => EmitIfSampled(attempt, new TraceSpan("arm", attempt.PlannedAt ?? at, at));
 
-    internal void Started(ArmedAttempt attempt, DateTimeOffset at) => Tell(attempt, new TraceSpan("start", attempt.ToStartAt, at));
+    internal void EmitStartSpan(ArmedAttempt attempt, DateTimeOffset at) => EmitIfSampled(attempt, new TraceSpan("start", attempt.ToStartAt, at));
 
     /// <summary>Null if the execution is not sampled.</summary>
     internal SampledExecution? Sample(ExecutionId id)
@@ -37,11 +37,11 @@ public sealed class ExecutionTraces(string cluster, double ratio)
         return new(id, ActivityTraceId.CreateFromBytes(hash.AsSpan(0, TraceBytes)), ActivitySpanId.CreateFromBytes(hash.AsSpan(TraceBytes, SpanBytes)));
     }
 
-    internal ActivitySpanId RunOf(AttemptId attempt) => ActivitySpanId.CreateFromBytes(HashOf(attempt.ToString()).AsSpan(0, SpanBytes));
+    internal ActivitySpanId GetRunSpanId(AttemptId attempt) => ActivitySpanId.CreateFromBytes(HashOf(attempt.ToString()).AsSpan(0, SpanBytes));
 
-    internal static void Tell(SampledExecution of, TraceSpan span)
+    internal static void Emit(SampledExecution execution, TraceSpan span)
     {
-        var parent = new ActivityContext(of.Trace, span.Id == of.Root ? default : of.Root, ActivityTraceFlags.Recorded);
+        var parent = new ActivityContext(execution.Trace, span.Id == execution.Root ? default : execution.Root, ActivityTraceFlags.Recorded);
         // Otherwise the root span would become a child of the request that woke this thread.
         Activity.Current = null;
         // The start and end may come from different clocks, so the start may be the later one.
@@ -49,8 +49,8 @@ public sealed class ExecutionTraces(string cluster, double ratio)
         if (activity is null) return;
         if (span.Id is { } id) SpanIdOf(activity) = id.ToHexString();
         activity.SetEndTime(span.To.UtcDateTime)
-            .SetTag("dcron.job", of.Id.Job.Value)
-            .SetTag("dcron.execution", of.Id.ToString())
+            .SetTag("dcron.job", execution.Id.Job.Value)
+            .SetTag("dcron.execution", execution.Id.ToString())
             .SetTag("dcron.node", span.Attempt?.Node)
             .SetTag("dcron.attempt", span.Attempt?.Number)
             .SetTag("dcron.trigger", span.Trigger?.ToString())
@@ -60,9 +60,9 @@ public sealed class ExecutionTraces(string cluster, double ratio)
         if (span.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost) activity.SetStatus(ActivityStatusCode.Error, span.Outcome.ToString());
     }
 
-    private void Tell(ArmedAttempt attempt, TraceSpan span)
+    private void EmitIfSampled(ArmedAttempt attempt, TraceSpan span)
     {
-        if (Sample(attempt.Id.Execution) is { } sampled) Tell(sampled, span with { Attempt = attempt.Id });
+        if (Sample(attempt.Id.Execution) is { } sampled) Emit(sampled, span with { Attempt = attempt.Id });
     }
 
     private byte[] HashOf(string id) => SHA256.HashData(Encoding.UTF8.GetBytes($"{cluster}/{id}"));

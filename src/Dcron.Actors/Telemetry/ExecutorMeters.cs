@@ -17,9 +17,9 @@ internal sealed class ExecutorMeters : IDisposable
     private readonly Counter<long> ended;
     private readonly Counter<long> succeeded;
     private readonly Counter<long> failed;
-    private volatile Standing standing = new(0, 0, 0);
+    private volatile GaugeValues gauges = new(0, 0, 0);
 
-    private sealed record Standing(int Armed, int Running, long Term);
+    private sealed record GaugeValues(int Armed, int Running, long Term);
 
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public ExecutorMeters(object? scope = null)
@@ -35,37 +35,37 @@ internal sealed class ExecutorMeters : IDisposable
         // These names follow Dkron's documentation.
         succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts that succeeded on this node, by job_name.");
         failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts that failed on this node, by job_name.");
-        meter.CreateObservableGauge("dcron.attempts.armed", () => standing.Armed, unit: null, "Armed attempts, which this node will start on its own.");
-        meter.CreateObservableGauge("dcron.attempts.running", () => standing.Running, unit: null, "Attempts running on this node.");
-        meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "Highest scheduler term that this node has seen.");
+        meter.CreateObservableGauge("dcron.attempts.armed", () => gauges.Armed, unit: null, "Armed attempts, which this node will start on its own.");
+        meter.CreateObservableGauge("dcron.attempts.running", () => gauges.Running, unit: null, "Attempts running on this node.");
+        meter.CreateObservableGauge("dcron.scheduler.term", () => gauges.Term, unit: null, "Highest scheduler term that this node has seen.");
     }
 
     /// <summary>Initializes the job's counters to 0, because Prometheus sees no increase in a series that begins at 1.</summary>
-    public void Armed(ArmedAttempt attempt)
+    public void RecordArmed(ArmedAttempt attempt)
     {
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
         succeeded.Add(0, job);
         failed.Add(0, job);
     }
 
-    public void Started(ArmedAttempt attempt, DateTimeOffset at) => lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
+    public void RecordStarted(ArmedAttempt attempt, DateTimeOffset at) => lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
 
-    public void Ended(ArmedAttempt attempt, AttemptResult result)
+    public void RecordEnded(ArmedAttempt attempt, AttemptResult result)
     {
-        ended.Add(1, new KeyValuePair<string, object?>("outcome", Word(result.Outcome)));
-        if (result.StartedAt is { } started) duration.Record(Math.Max(0, (result.FinishedAt - started).TotalSeconds), new KeyValuePair<string, object?>("outcome", Word(result.Outcome)));
+        ended.Add(1, new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
+        if (result.StartedAt is { } started) duration.Record(Math.Max(0, (result.FinishedAt - started).TotalSeconds), new KeyValuePair<string, object?>("outcome", ToLabel(result.Outcome)));
         var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
         if (result.Outcome == Outcome.Succeeded) succeeded.Add(1, job);
         else if (result.Outcome is Outcome.Failed or Outcome.TimedOut) failed.Add(1, job);
     }
 
     /// <summary>Call periodically.</summary>
-    public void Note(int armed, int running, long term) => standing = new Standing(armed, running, term);
+    public void UpdateGauges(int armed, int running, long term) => gauges = new GaugeValues(armed, running, term);
 
     public void Dispose() => meter.Dispose();
 
     // Enum.ToString would allocate at each call.
-    private static string Word(Outcome outcome) => outcome switch
+    private static string ToLabel(Outcome outcome) => outcome switch
     {
         Outcome.Succeeded => nameof(Outcome.Succeeded),
         Outcome.Failed => nameof(Outcome.Failed),

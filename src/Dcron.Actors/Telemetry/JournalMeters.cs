@@ -19,11 +19,11 @@ internal static class JournalMeters
     private static readonly Histogram<double> History =
         Meter.CreateHistogram("dcron.history.write.duration", "s", "Time to write a batch of results to the history.", advice: Seconds);
 
-    public static void Written(TimeSpan took, int events)
+    public static void RecordJournalWrite(TimeSpan took, int events)
     {
         Journal.Record(took.TotalSeconds);
         Events.Add(events);
     }
 
-    public static void Recorded(TimeSpan took) => History.Record(took.TotalSeconds);
+    public static void RecordHistoryWrite(TimeSpan took) => History.Record(took.TotalSeconds);
 }

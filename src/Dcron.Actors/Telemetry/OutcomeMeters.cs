@@ -12,7 +12,7 @@ internal static class OutcomeMeters
     private static long missed;
 
     /// <summary>Call at the start of every scheduler node, because Prometheus sees no increase in a counter that first appears at 1.</summary>
-    public static void ShowOn(Meter meter)
+    public static void RegisterOn(Meter meter)
     {
         meter.CreateObservableCounter(
             "dcron.executions.ended",
@@ -28,7 +28,7 @@ internal static class OutcomeMeters
         foreach (var e in durable)
         {
             if (e is JobEvent.ExecutionEnded end) Interlocked.Increment(ref Ended[(int)end.Outcome]);
-            if (Setback.Of(e) is { End.Outcome: Outcome.Skipped }) Interlocked.Increment(ref missed);
+            if (RunFailure.FromEvent(e) is { Result.Outcome: Outcome.Skipped }) Interlocked.Increment(ref missed);
         }
     }
 }

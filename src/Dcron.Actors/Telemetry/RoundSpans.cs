@@ -5,27 +5,27 @@ namespace Dcron.Actors.Telemetry;
 /// <summary>The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are durable.</summary>
 internal sealed class RoundSpans(ExecutionTraces traces)
 {
-    private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> noted = [];
+    private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> pending = [];
 
     /// <param name="before">The job before the event.</param>
-    public void Note(JobState? before, JobEvent e)
+    public void Add(JobState? before, JobEvent e)
     {
-        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled) noted.Add((sampled, e, before?.Find(id)));
+        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled) pending.Add((sampled, e, before?.Find(id)));
     }
 
-    public void Note(in SteadyEnd end)
+    public void Add(in SteadyEnd end)
     {
         if (traces.Sample(end.Attempt.Execution) is not { } sampled) return;
         var ((finished, ended), open) = (end.ToEvents(), end.ToExecution());
-        noted.Add((sampled, finished, open));
-        noted.Add((sampled, ended, open));
+        pending.Add((sampled, finished, open));
+        pending.Add((sampled, ended, open));
     }
 
     /// <param name="writing">The duration of the journal write.</param>
-    public void Tell(long term, TimeSpan writing, DateTimeOffset durable)
+    public void Emit(long term, TimeSpan writing, DateTimeOffset durable)
     {
-        foreach (var (of, e, before) in noted)
-            foreach (var span in SpansOf(of, e, before, durable - writing, durable)) ExecutionTraces.Tell(of, span with { Term = term });
+        foreach (var (of, e, before) in pending)
+            foreach (var span in SpansOf(of, e, before, durable - writing, durable)) ExecutionTraces.Emit(of, span with { Term = term });
     }
 
     private static ExecutionId? ExecutionOf(JobEvent e) => e switch
@@ -42,7 +42,7 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     private TraceSpan[] SpansOf(SampledExecution of, JobEvent e, OpenExecution? before, DateTimeOffset decided, DateTimeOffset durable) => e switch
     {
         JobEvent.AttemptDisarmed x => [new("disarm", x.At, durable) { Attempt = x.Attempt }],
-        JobEvent.AttemptFinished x => [RunOf(x, before)],
+        JobEvent.AttemptFinished x => [BuildRunSpan(x, before)],
         JobEvent.ExecutionEnded x =>
         [
             new("end", x.At, durable),
@@ -52,12 +52,12 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     };
 
     // The scheduler emits this span, not the executor, so that it exists even if the node is lost, and only once if the result is reported twice.
-    private TraceSpan RunOf(JobEvent.AttemptFinished e, OpenExecution? before)
+    private TraceSpan BuildRunSpan(JobEvent.AttemptFinished e, OpenExecution? before)
     {
         var presumed = e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;
         return new TraceSpan("run", e.Result.StartedAt ?? presumed ?? e.Result.FinishedAt, e.Result.FinishedAt)
         {
-            Id = traces.RunOf(e.Attempt),
+            Id = traces.GetRunSpanId(e.Attempt),
             Attempt = e.Attempt,
             Outcome = e.Result.Outcome,
             ExitCode = e.Result.ExitCode,

@@ -16,15 +16,15 @@ internal sealed class SlotMeters : IDisposable
     public SlotMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
-        meter.CreateObservableGauge("dcron.slots.most", () => Of(l => l.Max), unit: null, "Maximum concurrent attempts, by limit.");
-        meter.CreateObservableGauge("dcron.slots.taken", () => Of(l => l.Taken), unit: null, "Attempts holding a slot, by limit.");
-        meter.CreateObservableGauge("dcron.slots.waiting", () => Of(l => l.Waiting), unit: null, "Attempts waiting for a slot, by limit.");
+        meter.CreateObservableGauge("dcron.slots.most", () => Measure(l => l.Max), unit: null, "Maximum concurrent attempts, by limit.");
+        meter.CreateObservableGauge("dcron.slots.taken", () => Measure(l => l.Taken), unit: null, "Attempts holding a slot, by limit.");
+        meter.CreateObservableGauge("dcron.slots.waiting", () => Measure(l => l.Waiting), unit: null, "Attempts waiting for a slot, by limit.");
     }
 
-    public void Note(ImmutableArray<LimitView> now) => ImmutableInterlocked.InterlockedExchange(ref limits, now);
+    public void UpdateGauges(ImmutableArray<LimitView> now) => ImmutableInterlocked.InterlockedExchange(ref limits, now);
 
     public void Dispose() => meter.Dispose();
 
-    private IEnumerable<Measurement<int>> Of(Func<LimitView, int> count) =>
+    private IEnumerable<Measurement<int>> Measure(Func<LimitView, int> count) =>
         limits.Select(l => new Measurement<int>(count(l), new KeyValuePair<string, object?>("limit", l.Name)));
 }

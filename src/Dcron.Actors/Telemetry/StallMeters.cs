@@ -20,7 +20,7 @@ internal sealed class StallMeters : IDisposable
             "1 while a node is not starting due attempts or not reporting results, otherwise 0; by node and cause.");
     }
 
-    public void Note(ImmutableArray<Stall> stalls) => series = series
+    public void UpdateGauges(ImmutableArray<Stall> stalls) => series = series
         .SetItems(series.Where(one => one.Value > 0).Select(one => KeyValuePair.Create(one.Key, 0)))
         .SetItems(stalls.Select(stall => KeyValuePair.Create((stall.Node, stall.Cause), 1)));
 

@@ -9,26 +9,26 @@ internal sealed class WatchdogMeters : IDisposable
 
     private readonly Meter meter;
     private readonly Counter<long> alarms;
-    private volatile Standing standing = new(TimeSpan.Zero, 0);
+    private volatile GaugeValues gauges = new(TimeSpan.Zero, 0);
 
-    private sealed record Standing(TimeSpan Silence, int SilentParts);
+    private sealed record GaugeValues(TimeSpan Silence, int SilentParts);
 
     /// <param name="scope">Distinguishes meters with the same name in one process. Null if there is only one.</param>
     public WatchdogMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
-        OutcomeMeters.ShowOn(meter);
+        OutcomeMeters.RegisterOn(meter);
         alarms = meter.CreateCounter<long>("dcron.watchdog.alarms", unit: null, "Times that the scheduler or one of its partitions was found unresponsive.");
-        meter.CreateObservableGauge("dcron.scheduler.silence", () => standing.Silence.TotalSeconds, "s",
+        meter.CreateObservableGauge("dcron.scheduler.silence", () => gauges.Silence.TotalSeconds, "s",
             "How long the scheduler's heartbeat is overdue; 0 when healthy.");
-        meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => standing.SilentParts, unit: null,
+        meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => gauges.SilentParts, unit: null,
             "Scheduler partitions that are unresponsive or waiting for the journal.");
     }
 
-    public void Alarm() => alarms.Add(1);
+    public void CountAlarm() => alarms.Add(1);
 
     /// <summary>Call whenever the values change.</summary>
-    public void Note(TimeSpan silence, int silentParts) => standing = new Standing(silence, silentParts);
+    public void UpdateGauges(TimeSpan silence, int silentParts) => gauges = new GaugeValues(silence, silentParts);
 
     public void Dispose() => meter.Dispose();
 }

@@ -29,7 +29,7 @@ internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> resu
         switch (message)
         {
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }: latest = saved.Cluster; break;
-            case TrustState book: latest = book.Cluster; break;
+            case TrustState state: latest = state.Cluster; break;
             case RecoveryCompleted:
                 result.TrySetResult(latest);
                 Context.Stop(Self);

@@ -17,11 +17,11 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     public const string JournalId = "trust";
 
     private const int SnapshotEvery = 20;
-    private const int LongestText = 300;
+    private const int MaxTextLength = 300;
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<string, (TrustReport Report, IActorRef Waiting)> reports = [];
-    private TrustState book = new(trust.Present.Cluster, [], []);
+    private TrustState state = new(trust.Current.Cluster, [], []);
 
     private IEnumerable<string> LinkedNames => Facts.Executors.Admitted.Keys;
 
@@ -33,24 +33,24 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     protected override bool Recover(object entry)
     {
         if (entry is not TrustState recorded) return false;
-        book = recorded;
+        state = recorded;
         return true;
     }
 
     // The node's file is ahead of the journal after a restore from a backup, or after the jobs were moved to a new cluster.
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
-        var own = trust.Present.Cluster;
-        if (own.Id != book.Cluster.Id || own.Version > book.Cluster.Version) Change(new TrustState(own, [], []), () => SaveState(book));
-        else SaveState(book);
+        var own = trust.Current.Cluster;
+        if (own.Id != state.Cluster.Id || own.Version > state.Cluster.Version) PersistIfChanged(new TrustState(own, [], []), () => SaveState(state));
+        else SaveState(state);
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
             case TrustCommand m: Decide(m, Sender); return true;
-            case TrustReport m: Note(m); return true;
+            case TrustReport m: HandleReport(m); return true;
             default: return false;
         }
     }
@@ -59,33 +59,33 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     {
         var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
         var inFile = NodeRoles.SettingsOf(cluster.SelfRoles).GetValueOrDefault("store", "").StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(Clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile));
-        Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().SelectMany(HoldersOf).Where(IsBehind)])));
+        var (next, refusal) = TrustRules.Decide(state, command, new TrustContext(Clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile));
+        PersistIfChanged(next, () => asker.Tell(new TrustAnswer(state, refusal, [.. state.Cluster.Admitted().SelectMany(GetCertificateHolders).Where(IsBehind)])));
     }
 
-    private IEnumerable<string> HoldersOf(TrustedNode node) =>
-        node.ToIdentity(book.Cluster).SharedPrefix() is { } prefix ? LinkedNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)) : [node.Name];
+    private IEnumerable<string> GetCertificateHolders(TrustedNode node) =>
+        node.ToIdentity(state.Cluster).SharedPrefix() is { } prefix ? LinkedNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)) : [node.Name];
 
-    private bool IsBehind(string node) => !reports.TryGetValue(node, out var last) || last.Report.Version < book.Cluster.Version;
+    private bool IsBehind(string node) => !reports.TryGetValue(node, out var last) || last.Report.Version < state.Cluster.Version;
 
-    private void Note(TrustReport report)
+    private void HandleReport(TrustReport report)
     {
         var isNew = reports.GetValueOrDefault(report.Node).Report != report;
         reports[report.Node] = (report, Sender);
-        if (IsBehind(report.Node)) Sender.Tell(book.Cluster);
-        else if (isNew) Change(Noted(report));
+        if (IsBehind(report.Node)) Sender.Tell(state.Cluster);
+        else if (isNew) PersistIfChanged(ApplyReport(report));
     }
 
-    private TrustState Noted(TrustReport report)
+    private TrustState ApplyReport(TrustReport report)
     {
         try
         {
-            if (Pem.Certificates(report.Certificate) is [var own, .. var between]
-                && (trust.Present with { Cluster = book.Cluster }).Check(own, between, host: null, now: null).Identity is { } identity
-                && identity.Covers(report.Node) && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text => text.Length <= LongestText))
+            if (Pem.ReadCertificates(report.Certificate) is [var own, .. var between]
+                && (trust.Current with { Cluster = state.Cluster }).Check(own, between, host: null, now: null).Identity is { } identity
+                && identity.AllowsNodeName(report.Node) && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text => text.Length <= MaxTextLength))
             {
-                var node = new TrustedNode(identity.Name, NodeKeys.Of(own), identity.Roles, report.Remoting, report.Https);
-                return TrustRules.Note(book, node, SeenCertificate.Of(own, report.Trusts), Clock.Now());
+                var node = new TrustedNode(identity.Name, NodeKeys.ExportPublicKey(own), identity.Roles, report.Remoting, report.Https);
+                return TrustRules.RecordNodeReport(state, node, SeenCertificate.FromCertificate(own, report.Trusts), Clock.Now());
             }
         }
         catch (CryptographicException)
@@ -94,12 +94,12 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
         }
 
         Log.Warning("Node {0} reported a certificate that is invalid or not its own.", report.Node);
-        return book;
+        return state;
     }
 
-    private void Change(TrustState next, Action? then = null)
+    private void PersistIfChanged(TrustState next, Action? then = null)
     {
-        if (ReferenceEquals(next, book))
+        if (ReferenceEquals(next, state))
         {
             then?.Invoke();
             return;
@@ -107,21 +107,21 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
 
         Persist(next, _ =>
         {
-            var before = book.Cluster;
-            book = next;
+            var before = state.Cluster;
+            state = next;
             then?.Invoke();
-            if (next.Cluster.Version != before.Version) TellAll(before);
-            if (LastSequenceNr % SnapshotEvery == 0) SaveState(book);
+            if (next.Cluster.Version != before.Version) PublishTrust(before);
+            if (LastSequenceNr % SnapshotEvery == 0) SaveState(state);
         });
     }
 
-    private void TellAll(ClusterTrust before)
+    private void PublishTrust(ClusterTrust before)
     {
-        foreach (var (_, waiting) in reports.Values) waiting.Tell(book.Cluster);
-        foreach (var node in book.Cluster.Admitted().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
+        foreach (var (_, waiting) in reports.Values) waiting.Tell(state.Cluster);
+        foreach (var node in state.Cluster.Admitted().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
             Log.Info("Node {0} at {1} was added to the cluster with roles {2}.", node.Name, node.Remoting, string.Join(", ", node.Roles));
-        foreach (var node in book.Cluster.Nodes.Where(n => n.RevokedAt is not null).IntersectBy(before.Admitted().Select(n => n.Key), n => n.Key))
+        foreach (var node in state.Cluster.Nodes.Where(n => n.RevokedAt is not null).IntersectBy(before.Admitted().Select(n => n.Key), n => n.Key))
             Log.Warning("Node {0} was revoked.", node.Name);
-        if (book.Cluster.Authority != before.Authority) Log.Info("The cluster has a new certificate authority (CA); the old one is no longer trusted.");
+        if (state.Cluster.Authority != before.Authority) Log.Info("The cluster has a new certificate authority (CA); the old one is no longer trusted.");
     }
 }

@@ -19,7 +19,7 @@ public interface ITrustClient
 public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings settings) : ITrustClient
 {
     /// <summary>Also the time that a new trust actor needs to learn of every node after a failover.</summary>
-    public static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
 
     public string Node => settings.NodeName;
 
@@ -28,7 +28,7 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
             $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry.");
 
     /// <returns>Null if nothing changed within the report interval, or no scheduler answered.</returns>
-    public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) => TryAskAsync<ClusterTrust>(report, ReportEvery, cancel);
+    public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) => TryAskAsync<ClusterTrust>(report, ReportInterval, cancel);
 
     private async Task<T?> TryAskAsync<T>(object message, TimeSpan within, CancellationToken cancel)
         where T : class

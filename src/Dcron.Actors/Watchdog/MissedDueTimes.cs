@@ -11,7 +11,7 @@ internal static class MissedDueTimes
     private const int MaxPerJob = 1000;
 
     /// <summary>Counts each job's due times from its last expected one through <paramref name="now"/>. Jobs without any are omitted.</summary>
-    public static ImmutableArray<(JobId Job, int DueTimes)> DueMeanwhile(IEnumerable<ExpectedDue> expected, DateTimeOffset now) =>
+    public static ImmutableArray<(JobId Job, int DueTimes)> CountByJob(IEnumerable<ExpectedDue> expected, DateTimeOffset now) =>
         [.. expected.Select(e => (e.Job, DueTimes: Count(e, now))).Where(x => x.DueTimes > 0)];
 
     private static int Count(ExpectedDue expected, DateTimeOffset now)

@@ -11,32 +11,32 @@ namespace Dcron.Actors.Watchdog;
 internal sealed class WatchdogActor : UntypedActor
 {
     /// <summary>Heartbeats are sent every second, so this means that more than two are missing.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>Longer, because a new node may still have to join, and the scheduler to recover.</summary>
-    public static readonly TimeSpan FirstPatience = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan FirstHeartbeatTimeout = TimeSpan.FromSeconds(60);
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RemindAfter = TimeSpan.FromSeconds(30);
 
     private readonly TimeProvider clock;
-    private readonly Func<string, bool> isSpokesman;
+    private readonly Func<string, bool> isPublisher;
     private readonly Action<Update> publish;
     private readonly WatchdogMeters meters = new();
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ITimer everySecond;
-    private long heardAt;
+    private long lastBeatAt;
     private SchedulerBeat? last;
-    private long? toldAt;
+    private long? alarmedAt;
     private ImmutableArray<string> silentParts = [];
 
-    /// <param name="isSpokesman">Given the scheduler's node, whether this is the one watchdog that publishes updates.</param>
-    public WatchdogActor(TimeProvider clock, Func<string, bool> isSpokesman, Action<Update> publish)
+    /// <param name="isPublisher">Given the scheduler's node, whether this is the one watchdog that publishes updates.</param>
+    public WatchdogActor(TimeProvider clock, Func<string, bool> isPublisher, Action<Update> publish)
     {
-        (this.clock, this.isSpokesman, this.publish) = (clock, isSpokesman, publish);
-        heardAt = clock.GetTimestamp();
+        (this.clock, this.isPublisher, this.publish) = (clock, isPublisher, publish);
+        lastBeatAt = clock.GetTimestamp();
         var self = Self;
-        everySecond = clock.CreateTimer(_ => self.Tell(Look.Instance, ActorRefs.NoSender), null, Second, Second);
+        everySecond = clock.CreateTimer(_ => self.Tell(CheckTick.Instance, ActorRefs.NoSender), null, Second, Second);
     }
 
     protected override void PostStop()
@@ -49,44 +49,44 @@ internal sealed class WatchdogActor : UntypedActor
     {
         switch (message)
         {
-            case SchedulerBeat m when last is null || m.Term >= last.Term: Hear(m); break;
+            case SchedulerBeat m when last is null || m.Term >= last.Term: OnHeartbeat(m); break;
             case SchedulerBeat: break; // from a replaced scheduler
-            case Look: LookAtIt(); break;
+            case CheckTick: CheckHeartbeat(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Hear(SchedulerBeat beat)
+    private void OnHeartbeat(SchedulerBeat beat)
     {
-        if (toldAt is not null)
+        if (alarmedAt is not null)
             log.Info(
-                "The scheduler is responding again on node {0} (term {1}) after {2:0} s.", beat.Node, beat.Term, clock.GetElapsedTime(heardAt).TotalSeconds);
-        (heardAt, last, toldAt) = (clock.GetTimestamp(), beat, null);
-        meters.Note(TimeSpan.Zero, beat.Silent.Length);
-        if (beat.Silent.Except(silentParts).ToList() is { Count: > 0 } news) TellOfParts(beat, news);
+                "The scheduler is responding again on node {0} (term {1}) after {2:0} s.", beat.Node, beat.Term, clock.GetElapsedTime(lastBeatAt).TotalSeconds);
+        (lastBeatAt, last, alarmedAt) = (clock.GetTimestamp(), beat, null);
+        meters.UpdateGauges(TimeSpan.Zero, beat.Silent.Length);
+        if (beat.Silent.Except(silentParts).ToList() is { Count: > 0 } news) ReportStalledParts(beat, news);
         silentParts = beat.Silent;
     }
 
-    private void TellOfParts(SchedulerBeat beat, List<string> news)
+    private void ReportStalledParts(SchedulerBeat beat, List<string> stalled)
     {
-        meters.Alarm();
+        meters.CountAlarm();
         log.Error("The scheduler on node {0} (term {1}) is partly stalled: {2} has not responded for {3:0} s or is waiting for the journal. Armed attempts "
-            + "still start; nothing else is scheduled for the affected jobs.", beat.Node, beat.Term, string.Join(", ", news), Patience.TotalSeconds);
-        if (isSpokesman(beat.Node)) publish(new Update.SchedulerSilent(clock.Now(), beat.Term, beat.Node, string.Join(", ", news), 0));
+            + "still start; nothing else is scheduled for the affected jobs.", beat.Node, beat.Term, string.Join(", ", stalled), HeartbeatTimeout.TotalSeconds);
+        if (isPublisher(beat.Node)) publish(new Update.SchedulerSilent(clock.Now(), beat.Term, beat.Node, string.Join(", ", stalled), 0));
     }
 
-    private void LookAtIt()
+    private void CheckHeartbeat()
     {
-        var silence = clock.GetElapsedTime(heardAt);
-        if (silence <= (last is null ? FirstPatience : Patience)) return;
-        meters.Note(silence, silentParts.Length);
-        if (toldAt is { } told && clock.GetElapsedTime(told) < RemindAfter) return;
-        if (toldAt is null) meters.Alarm();
-        Tell(silence, isNews: toldAt is null);
-        toldAt = clock.GetTimestamp();
+        var silence = clock.GetElapsedTime(lastBeatAt);
+        if (silence <= (last is null ? FirstHeartbeatTimeout : HeartbeatTimeout)) return;
+        meters.UpdateGauges(silence, silentParts.Length);
+        if (alarmedAt is { } told && clock.GetElapsedTime(told) < RemindAfter) return;
+        if (alarmedAt is null) meters.CountAlarm();
+        ReportMissingHeartbeat(silence, isFirstAlarm: alarmedAt is null);
+        alarmedAt = clock.GetTimestamp();
     }
 
-    private void Tell(TimeSpan silence, bool isNews)
+    private void ReportMissingHeartbeat(TimeSpan silence, bool isFirstAlarm)
     {
         if (last is null)
         {
@@ -95,22 +95,22 @@ internal sealed class WatchdogActor : UntypedActor
             return;
         }
 
-        var due = MissedDueTimes.DueMeanwhile(last.Expected, clock.Now());
+        var due = MissedDueTimes.CountByJob(last.Expected, clock.Now());
         log.Error(
             "The scheduler on node {0} (term {1}) has sent no heartbeat for {2:0} s, and no standby has taken over. Since then {3}. "
             + "Armed attempts still start; nothing new is scheduled.",
-            last.Node, last.Term, silence.TotalSeconds, Words(due));
-        if (isNews && isSpokesman(last.Node)) publish(new Update.SchedulerSilent(clock.Now(), last.Term, last.Node, "scheduler", due.Sum(d => d.DueTimes)));
+            last.Node, last.Term, silence.TotalSeconds, DescribeMissedDueTimes(due));
+        if (isFirstAlarm && isPublisher(last.Node)) publish(new Update.SchedulerSilent(clock.Now(), last.Term, last.Node, "scheduler", due.Sum(d => d.DueTimes)));
     }
 
-    private static string Words(ImmutableArray<(JobId Job, int DueTimes)> due) =>
+    private static string DescribeMissedDueTimes(ImmutableArray<(JobId Job, int DueTimes)> due) =>
         due.IsEmpty
             ? "no due time is known to have passed"
             : $"at least {due.Sum(d => d.DueTimes)} due times have passed for "
                 + $"{string.Join(", ", due.Take(5).Select(d => d.Job.Value))}{(due.Length > 5 ? " and others" : "")}";
 
-    private sealed class Look : INotInfluenceReceiveTimeout
+    private sealed class CheckTick : INotInfluenceReceiveTimeout
     {
-        public static readonly Look Instance = new();
+        public static readonly CheckTick Instance = new();
     }
 }

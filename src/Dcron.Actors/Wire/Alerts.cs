@@ -31,7 +31,7 @@ internal static partial class WireMapper
 
     public static Watch ToCore(this Proto.AlertWatch watch) => new(watch.Key, Instant(watch.Seen), watch.Open.Read(alert => ToCore(alert)))
     {
-        Notices = watch.Notices?.Items.Read(notice => new Notice(notice.Channel, Known((AlertKind)notice.Kind), Instant(notice.At))),
+        Notices = watch.Notices?.Items.Read(notice => new Notice(notice.Channel, RequireDefined((AlertKind)notice.Kind), Instant(notice.At))),
     };
 
     private static Proto.AlertWatch ToProto(Watch watch) => new()
@@ -65,7 +65,7 @@ internal static partial class WireMapper
         Jobs = [.. silence.Jobs],
         Labels = silence.Labels.Read(label => label.ToCore()),
         Nodes = [.. silence.Nodes],
-        Kinds = silence.Kinds.Read(kind => Known((AlertKind)kind)),
+        Kinds = silence.Kinds.Read(kind => RequireDefined((AlertKind)kind)),
     };
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
@@ -90,13 +90,13 @@ internal static partial class WireMapper
 
     private static string CodeOf(MissReason reason) => reason == MissReason.Unclassified ? "" : reason.Code();
 
-    private static int NumberOf(AlertKind kind) => (int)(kind switch { AlertKind.Stalled => AlertKind.Late, AlertKind.Paused => AlertKind.Skipped, _ => kind });
+    private static int ToLegacyKindNumber(AlertKind kind) => (int)(kind switch { AlertKind.Stalled => AlertKind.Late, AlertKind.Paused => AlertKind.Skipped, _ => kind });
 
     private static Alert ToCore(Proto.Alert alert) => new(
-        Known((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)), alert.Subject, Instant(alert.At), alert.Cause)
+        RequireDefined((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)), alert.Subject, Instant(alert.At), alert.Cause)
     {
         Id = alert.Id,
-        Was = [.. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind => Known((AlertKind)kind))],
+        Was = [.. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind => RequireDefined((AlertKind)kind))],
         Labels = alert.Labels.Read(),
         Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
         Execution = alert.Execution,
@@ -126,5 +126,5 @@ internal static partial class WireMapper
     private static partial Delivery Plain(Proto.AlertDelivery proto);
 
     private static int Convert(DeliveryState word) => (int)word;
-    private static DeliveryState ToDeliveryState(int number) => Known((DeliveryState)number);
+    private static DeliveryState ToDeliveryState(int number) => RequireDefined((DeliveryState)number);
 }

@@ -17,24 +17,24 @@ internal static partial class WireMapper
     public static ReadAudit ToCore(Proto.ReadAudit read) => new(
         new AuditQuery
         {
-            Who = Given(read.Who),
-            Action = Given(read.Action),
-            Thing = Given(read.Thing),
-            Outcome = Given(read.Outcome) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
+            Who = NullIfEmpty(read.Who),
+            Action = NullIfEmpty(read.Action),
+            Thing = NullIfEmpty(read.Thing),
+            Outcome = NullIfEmpty(read.Outcome) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
             From = Instant(read.HasFrom, read.From),
             To = Instant(read.HasTo, read.To),
         },
-        Given(read.Cursor),
+        NullIfEmpty(read.Cursor),
         read.Limit);
 
     public static partial Proto.AuditAnswer ToProto(this AuditAnswer model);
 
     public static AuditAnswer ToCore(Proto.AuditAnswer answer) =>
-        new(answer.Entries.Read(AuditJson.Read), Given(answer.Next), answer.HasFailure ? answer.Failure : null);
+        new(answer.Entries.Read(AuditJson.Read), NullIfEmpty(answer.Next), answer.HasFailure ? answer.Failure : null);
 
     private static string? ToJson(AuditEntry entry) => AuditJson.ToText(entry);
     private static string Convert(AuditOutcome word) => word.ToString();
 
     [UserMapping(Ignore = true)]
-    private static string? Given(string text) => text.Length > 0 ? text : null;
+    private static string? NullIfEmpty(string text) => text.Length > 0 ? text : null;
 }

@@ -19,14 +19,14 @@ internal static partial class WireMapper
     public static RestoreIncidents ToIncidentRestore(Proto.BackupPage page) => new(ToCore(page).Troubles);
 
     /// <summary>Omits the definition, which the enclosing message carries.</summary>
-    public static Proto.JobState? Saved(JobState? job)
+    public static Proto.JobState? ToSavedProto(JobState? job)
     {
         var proto = job?.ToProto();
         proto?.Definition = null;
         return proto;
     }
 
-    public static JobState? Saved(Proto.JobState? job, Proto.JobDefinition definition)
+    public static JobState? FromSavedProto(Proto.JobState? job, Proto.JobDefinition definition)
     {
         job?.Definition = definition;
         return job?.ToCore();
@@ -35,7 +35,7 @@ internal static partial class WireMapper
     public static Proto.ReadBackup ToProto(ReadBackup asked) =>
         new() { Part = (int)asked.Part, Partition = asked.Partition, After = asked.After?.Value ?? "" };
 
-    public static ReadBackup ToCore(Proto.ReadBackup asked) => new(Known((BackupPart)asked.Part), asked.Partition, JobOrNone(asked.After));
+    public static ReadBackup ToCore(Proto.ReadBackup asked) => new(RequireDefined((BackupPart)asked.Part), asked.Partition, ToJobIdOrNull(asked.After));
 
     public static Proto.BackupPage ToProto(BackupPage page) => new()
     {
@@ -60,10 +60,10 @@ internal static partial class WireMapper
         Jobs = page.Jobs.Read(Decode<JobState>),
         Troubles = Decode<AlertEntry>(page.Troubles).Watches,
         UnderWay = page.UnderWay.Read(id => ExecutionId.Parse(id)),
-        Next = JobOrNone(page.Next),
+        Next = ToJobIdOrNull(page.Next),
     };
 
-    private static JobId? JobOrNone(string name) => name.Length == 0 ? null : Job(name);
+    private static JobId? ToJobIdOrNull(string name) => name.Length == 0 ? null : ToJobId(name);
 
     private static ByteString Encode(object stored) => UnsafeByteOperations.UnsafeWrap(WireTable.ByType[stored.GetType()].Write(stored));
 

@@ -75,7 +75,7 @@ internal static partial class WireMapper
     private static int DayNumber(DateOnly day) => day.DayNumber;
     private static int DayNumber(YearlyDate day) => (day.Month * 100) + day.Day;
     private static int DayNumber(DayOfWeek day) => (int)day;
-    private static DayOfWeek Weekday(int number) => Known((DayOfWeek)number);
+    private static DayOfWeek Weekday(int number) => RequireDefined((DayOfWeek)number);
 
     private static DateOnly Day(int number) =>
         number >= 0 && number <= DateOnly.MaxValue.DayNumber ? DateOnly.FromDayNumber(number) : throw new SerializationException(

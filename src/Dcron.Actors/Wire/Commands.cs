@@ -31,29 +31,29 @@ internal static partial class WireMapper
         Expected = command.Expected?.ToCore(),
         Paused = command.Paused?.ToCore(),
         Restores = command.Restores?.ToCore(),
-        Saved = Saved(command.Saved, command.Definition),
+        Saved = FromSavedProto(command.Saved, command.Definition),
         CatchesUp = command.CatchesUp,
     };
 
     public static partial Proto.DeleteJob ToProto(this JobCommand.Delete model);
-    public static JobCommand.Delete ToCore(this Proto.DeleteJob command) => new(Job(command.Job)) { Expected = command.Expected?.ToCore() };
+    public static JobCommand.Delete ToCore(this Proto.DeleteJob command) => new(ToJobId(command.Job)) { Expected = command.Expected?.ToCore() };
 
     public static partial Proto.ResumeJob ToProto(this JobCommand.Resume model);
-    public static JobCommand.Resume ToCore(this Proto.ResumeJob command) => new(Job(command.Job)) { SkipsMissed = command.SkipsMissed };
+    public static JobCommand.Resume ToCore(this Proto.ResumeJob command) => new(ToJobId(command.Job)) { SkipsMissed = command.SkipsMissed };
 
     public static partial Proto.CancelBackfill ToProto(this JobCommand.CancelBackfill model);
-    public static JobCommand.CancelBackfill ToCore(this Proto.CancelBackfill command) => new(Job(command.Job));
+    public static JobCommand.CancelBackfill ToCore(this Proto.CancelBackfill command) => new(ToJobId(command.Job));
 
-    public static partial Proto.RestartTally ToProto(this JobCommand.RestartTally model);
-    public static JobCommand.RestartTally ToCore(this Proto.RestartTally command) => new(Job(command.Job));
+    public static partial Proto.RestartTally ToProto(this JobCommand.ResetCounters model);
+    public static JobCommand.ResetCounters ToCore(this Proto.RestartTally command) => new(ToJobId(command.Job));
 
     public static partial Proto.ResetClock ToProto(this JobCommand.ResetClock model);
-    public static JobCommand.ResetClock ToCore(this Proto.ResetClock command) => new(Job(command.Job));
+    public static JobCommand.ResetClock ToCore(this Proto.ResetClock command) => new(ToJobId(command.Job));
 
     public static partial Proto.RunJob ToProto(this JobCommand.Run model);
 
     public static JobCommand.Run ToCore(this Proto.RunJob command) =>
-        new(Job(command.Job), command.Suffix) { Force = command.Force, Overrides = OrNone(command.Overrides), By = command.By,
+        new(ToJobId(command.Job), command.Suffix) { Force = command.Force, Overrides = ToCoreOrNone(command.Overrides), By = command.By,
             InPlaceOf = command.InPlaceOf?.ToCore() };
 
     public static Proto.MarkSucceeded ToProto(this JobCommand.MarkSucceeded mark)
@@ -87,12 +87,12 @@ internal static partial class WireMapper
         Revision = command.Revision,
         From = Millis(command.From),
         To = Millis(command.To),
-        Due = { command.Due.Write(Due) },
+        Due = { command.Due.Write(ToDueSeconds) },
         MaxParallel = command.MaxParallel,
     };
 
     public static JobCommand.Backfill ToCore(this Proto.BackfillJob command) =>
-        new(Job(command.Job), command.Id, command.Revision, Instant(command.From), Instant(command.To), command.Due.Read(DueTime), command.MaxParallel);
+        new(ToJobId(command.Job), command.Id, command.Revision, Instant(command.From), Instant(command.To), command.Due.Read(ToDueTime), command.MaxParallel);
 
     // Most runs have no overrides, and then the field is omitted.
     public static Proto.RunOverrides? ToProto(this RunOverrides? overrides) =>
@@ -103,16 +103,16 @@ internal static partial class WireMapper
     public static RunOverrides? ToCore(this Proto.RunOverrides? overrides) =>
         overrides is null ? null : new RunOverrides(overrides.Environment.Read(), [.. overrides.Arguments]) { SecretInputs = [.. overrides.SecretInputs] };
 
-    private static Proto.RunOverrides? UnlessNone(RunOverrides overrides) => overrides.ToProto();
+    private static Proto.RunOverrides? ToProtoOrNull(RunOverrides overrides) => overrides.ToProto();
 
-    private static RunOverrides OrNone(Proto.RunOverrides? overrides) => overrides.ToCore() ?? RunOverrides.None;
+    private static RunOverrides ToCoreOrNone(Proto.RunOverrides? overrides) => overrides.ToCore() ?? RunOverrides.None;
 
     public static partial Proto.RunRequest? ToProto(this RunRequest? model);
 
     public static RunRequest? ToCore(this Proto.RunRequest? request)
     {
         if (request is null) return null;
-        return new RunRequest(request.Forced, OrNone(request.Overrides)) { By = request.By, InPlaceOf = request.HasInPlaceOf ? request.InPlaceOf : null };
+        return new RunRequest(request.Forced, ToCoreOrNone(request.Overrides)) { By = request.By, InPlaceOf = request.HasInPlaceOf ? request.InPlaceOf : null };
     }
 
     public static partial Proto.PauseRules ToProto(this PauseRules model);
@@ -134,7 +134,7 @@ internal static partial class WireMapper
     public static partial Proto.PauseJob ToProto(this JobCommand.Pause model);
 
     public static JobCommand.Pause ToCore(this Proto.PauseJob command) =>
-        new(Job(command.Job), command.Reason) { By = command.By, Until = Instant(command.HasUntil, command.Until), OnlyExtends = command.OnlyExtends };
+        new(ToJobId(command.Job), command.Reason) { By = command.By, Until = Instant(command.HasUntil, command.Until), OnlyExtends = command.OnlyExtends };
 
     public static PauseRule ToCore(this Proto.PauseRule rule) =>
         new(rule.Label?.ToCore(), rule.Reason, rule.By, Instant(rule.At), Instant(rule.HasUntil, rule.Until)) { ByAdministrator = rule.ByAdministrator };

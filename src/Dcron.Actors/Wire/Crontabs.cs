@@ -14,19 +14,19 @@ internal static partial class WireMapper
     public static partial Proto.LocalState ToProto(this LocalState model);
 
     public static CrontabReport ToCore(this Proto.CrontabReport report) =>
-        new(report.Term, Process(report.From), report.Session, report.Number, Instant(report.Clock), Require(report.Results).ToCore())
+        new(report.Term, ToIncarnation(report.From), report.Session, report.Number, Instant(report.Clock), Require(report.Results).ToCore())
         {
             Declaration = report.Declaration is { } declared ? ToCore(declared) : null,
             IsClockSetBack = report.IsClockSetBack,
             IsComplete = report.IsComplete,
-            Paused = report.Paused.Read(Job),
+            Paused = report.Paused.Read(ToJobId),
         };
 
-    public static CrontabOrders ToCore(this Proto.CrontabOrders orders) => new(orders.Term, Process(orders.To), orders.Number)
+    public static CrontabOrders ToCore(this Proto.CrontabOrders orders) => new(orders.Term, ToIncarnation(orders.To), orders.Number)
     {
         IsRejected = orders.IsRejected,
         IsRecorded = orders.IsRecorded,
-        Pauses = orders.Pauses.Read(line => new LinePause(Job(line.Job), Require(line.Pause).ToCore())),
+        Pauses = orders.Pauses.Read(line => new LinePause(ToJobId(line.Job), Require(line.Pause).ToCore())),
         Executions = orders.Executions.Read(WithJobName),
         Duplicates = orders.Duplicates.Read(ToCore),
         ResetsClock = orders.ResetsClock,
@@ -46,12 +46,12 @@ internal static partial class WireMapper
     private static CrontabDeclaration ToCore(Proto.CrontabDeclaration declared) =>
         new(declared.Host, declared.Lines.Read(ToCore))
         {
-            Inactive = declared.Inactive.Read(line => new InactiveLine(Job(line.Job), line.Cause)),
+            Inactive = declared.Inactive.Read(line => new InactiveLine(ToJobId(line.Job), line.Cause)),
         };
 
     private static DeclaredLine ToCore(Proto.DeclaredLine line) => new(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore());
 
-    private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(Job(line.Job), Job(line.Of));
+    private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(ToJobId(line.Job), ToJobId(line.Of));
 
     private static Proto.OpenExecution WithJobName(OpenExecution execution) => ToProto(execution, default);
     private static OpenExecution WithJobName(Proto.OpenExecution execution) => ToCore(Require(execution), default);

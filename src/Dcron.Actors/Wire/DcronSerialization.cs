@@ -11,12 +11,12 @@ public static class DcronSerialization
     /// <summary>The strict settings and the binding of every registered type. Must override all other configuration, so that nothing can loosen it.</summary>
     public static Config Config()
     {
-        var text = new StringBuilder(Strict()).AppendLine("akka.actor.serialization-bindings {");
+        var text = new StringBuilder(ReadStrictSettings()).AppendLine("akka.actor.serialization-bindings {");
         foreach (var row in WireTable.Rows) text.AppendLine($"  \"{NameOf(row.Type)}\" = dcron");
         return ConfigurationFactory.ParseString(text.AppendLine("}").ToString());
     }
 
-    private static string Strict()
+    private static string ReadStrictSettings()
     {
         using var stream = typeof(DcronSerialization).Assembly.GetManifestResourceStream(Resource)
             ?? throw new InvalidOperationException($"{Resource} is missing from the program; the build is incomplete.");

@@ -23,14 +23,14 @@ internal static partial class WireMapper
         return read with
         {
             Schedule = read.Crontab is null ? read.Schedule : read.Schedule.WithCronDaylightSaving(),
-            Owner = Usual(read.Owner, Owner.None),
-            Target = Usual(read.Target, Target.AnyOneNode),
-            Misfire = Usual(read.Misfire, MisfirePolicy.Default),
-            Retry = Usual(read.Retry, RetryPolicy.None),
+            Owner = ShareDefault(read.Owner, Owner.None),
+            Target = ShareDefault(read.Target, Target.AnyOneNode),
+            Misfire = ShareDefault(read.Misfire, MisfirePolicy.Default),
+            Retry = ShareDefault(read.Retry, RetryPolicy.None),
             Timeout = job.HasTimeout ? read.Timeout : null,
             StartsAt = job.HasStartsAt ? read.StartsAt : null,
             ExpiresAt = job.HasExpiresAt ? read.ExpiresAt : null,
-            History = Usual(read.History, HistoryPolicy.Default),
+            History = ShareDefault(read.History, HistoryPolicy.Default),
         };
     }
 
@@ -39,16 +39,16 @@ internal static partial class WireMapper
     private static partial JobDefinition Plain(Proto.JobDefinition proto);
 
     // Shares one instance of each default value, to save memory with 100,000 jobs.
-    private static T Usual<T>(T read, T usual) where T : class => read.Equals(usual) ? usual : read;
+    private static T ShareDefault<T>(T read, T shared) where T : class => read.Equals(shared) ? shared : read;
 
     private static string ScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;
 
-    private static Proto.After? Parents(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
+    private static Proto.After? ToAfterProto(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
 
-    private static Schedule ScheduleOf(Proto.JobDefinition job)
+    private static Schedule ReadSchedule(Proto.JobDefinition job)
     {
-        if (job.After is { } after) return new AfterSchedule(after.Jobs.Read(Job), Known((AfterOn)(int)after.On), Known((AfterJoin)(int)after.Join));
-        return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, Job(job.Name));
+        if (job.After is { } after) return new AfterSchedule(after.Jobs.Read(ToJobId), RequireDefined((AfterOn)(int)after.On), RequireDefined((AfterJoin)(int)after.Join));
+        return ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, ToJobId(job.Name));
     }
 
     public static partial Proto.After ToProto(this AfterSchedule model);
@@ -58,20 +58,20 @@ internal static partial class WireMapper
     private static RetryPolicy Required(Proto.RetryPolicy? policy) => Require(policy).ToCore();
     private static HistoryPolicy Required(Proto.HistoryPolicy? policy) => Require(policy).ToCore();
 
-    private static Proto.Expectations? UnlessNone(Expectations expect) => expect == Expectations.None ? null : expect.ToProto();
+    private static Proto.Expectations? ToProtoOrNull(Expectations expect) => expect == Expectations.None ? null : expect.ToProto();
 
     private static Expectations ToCore(Proto.Expectations? expect) => expect is null ? Expectations.None : new()
     {
         DoneBy = expect.HasDoneBy ? TimeOnly.FromTimeSpan(Duration(expect.DoneBy)) : null,
         TimeZone = expect.HasTimeZone ? expect.TimeZone : null,
         StartsWithin = expect.HasStartsWithin ? Duration(expect.StartsWithin) : null,
-        RunsAtMost = expect.HasRunsAtMost ? LengthOf(expect.RunsAtMost) : null,
-        RunsAtLeast = expect.HasRunsAtLeast ? LengthOf(expect.RunsAtLeast) : null,
+        RunsAtMost = expect.HasRunsAtMost ? ToRunLength(expect.RunsAtMost) : null,
+        RunsAtLeast = expect.HasRunsAtLeast ? ToRunLength(expect.RunsAtLeast) : null,
     };
 
     public static partial Proto.AlertOptions ToProto(this AlertOptions model);
 
-    private static Proto.AlertOptions? UnlessNone(AlertOptions alerts) => alerts == AlertOptions.None ? null : alerts.ToProto();
+    private static Proto.AlertOptions? ToProtoOrNull(AlertOptions alerts) => alerts == AlertOptions.None ? null : alerts.ToProto();
 
     private static AlertOptions ToCore(Proto.AlertOptions? alerts) => alerts is null ? AlertOptions.None : new()
     {
@@ -83,22 +83,22 @@ internal static partial class WireMapper
 
     private static long FixedOrZero(RunLength length) => Millis(length.Fixed ?? TimeSpan.Zero);
 
-    private static RunLength LengthOf(long millis) => millis == 0 ? RunLength.Usual : new RunLength(Duration(millis));
+    private static RunLength ToRunLength(long millis) => millis == 0 ? RunLength.Usual : new RunLength(Duration(millis));
 
     private static Target ToCore(this Proto.Target? target)
     {
         Require(target);
         return new Target(target.Tags.Read(), target.HasNodes ? target.Nodes : null)
         {
-            Place = Known((PlacementPolicy)(int)target.Place),
+            Place = RequireDefined((PlacementPolicy)(int)target.Place),
             Wait = target.HasWait ? Duration(target.Wait) : null,
         };
     }
 
     public static OutputCopy ToCore(this Proto.OutputCopy copy) =>
-        new(Known((OutputPlace)(int)copy.To), copy.HasFolder ? copy.Folder : null, copy.InHistory) { BodyOnly = copy.BodyOnly };
+        new(RequireDefined((OutputPlace)(int)copy.To), copy.HasFolder ? copy.Folder : null, copy.InHistory) { BodyOnly = copy.BodyOnly };
 
-    public static JobInput ToCore(Proto.JobInput input) => new(input.Name, Known((InputKind)(int)input.Kind))
+    public static JobInput ToCore(Proto.JobInput input) => new(input.Name, RequireDefined((InputKind)(int)input.Kind))
     {
         Choices = [.. input.Choices],
         Default = input.HasDefault ? input.Default : null,
@@ -112,7 +112,7 @@ internal static partial class WireMapper
         NoopWork => new() { Noop = new() },
         ConnectorWork connector => new() { Foreign = ToProto(connector.ToForeign()) },
         ForeignWork foreign => new() { Foreign = ToProto(foreign) },
-        _ => throw Unknown("Work", work.Kind),
+        _ => throw UnknownKindError("Work", work.Kind),
     };
 
     public static WorkSpec ToCore(this Proto.WorkSpec? work) => Require(work).KindCase switch
@@ -121,7 +121,7 @@ internal static partial class WireMapper
         Proto.WorkSpec.KindOneofCase.Http => work.Http.ToCore(),
         Proto.WorkSpec.KindOneofCase.Noop => new NoopWork(),
         Proto.WorkSpec.KindOneofCase.Foreign => ConnectorWork.From(work.Foreign.ToCore()),
-        _ => throw Unknown("Work", work.KindCase),
+        _ => throw UnknownKindError("Work", work.KindCase),
     };
 
     private static partial Proto.ShellWork ToProto(ShellWork model);
@@ -162,17 +162,17 @@ internal static partial class WireMapper
         return new(tls.SkipVerify, caFile, certificateFile, keyFile);
     }
 
-    private static Proto.OverlapPolicy Convert(OverlapPolicy word) => (Proto.OverlapPolicy)(int)Known(word);
-    private static OverlapPolicy Convert(Proto.OverlapPolicy word) => Known((OverlapPolicy)(int)word);
-    private static Proto.CatchUp Convert(CatchUp word) => (Proto.CatchUp)(int)Known(word);
-    private static CatchUp Convert(Proto.CatchUp word) => Known((CatchUp)(int)word);
-    private static Proto.OnLost Convert(OnLost word) => (Proto.OnLost)(int)Known(word);
-    private static OnLost Convert(Proto.OnLost word) => Known((OnLost)(int)word);
-    private static Proto.OnExcluded Convert(OnExcluded word) => (Proto.OnExcluded)(int)Known(word);
-    private static OnExcluded Convert(Proto.OnExcluded word) => Known((OnExcluded)(int)word);
-    private static Proto.OutputPlace Convert(OutputPlace word) => (Proto.OutputPlace)(int)Known(word);
-    private static Proto.Placement Convert(PlacementPolicy word) => (Proto.Placement)(int)Known(word);
-    private static Proto.InputKind Convert(InputKind word) => (Proto.InputKind)(int)Known(word);
-    private static Proto.AfterOn Convert(AfterOn word) => (Proto.AfterOn)(int)Known(word);
-    private static Proto.AfterJoin Convert(AfterJoin word) => (Proto.AfterJoin)(int)Known(word);
+    private static Proto.OverlapPolicy Convert(OverlapPolicy word) => (Proto.OverlapPolicy)(int)RequireDefined(word);
+    private static OverlapPolicy Convert(Proto.OverlapPolicy word) => RequireDefined((OverlapPolicy)(int)word);
+    private static Proto.CatchUp Convert(CatchUp word) => (Proto.CatchUp)(int)RequireDefined(word);
+    private static CatchUp Convert(Proto.CatchUp word) => RequireDefined((CatchUp)(int)word);
+    private static Proto.OnLost Convert(OnLost word) => (Proto.OnLost)(int)RequireDefined(word);
+    private static OnLost Convert(Proto.OnLost word) => RequireDefined((OnLost)(int)word);
+    private static Proto.OnExcluded Convert(OnExcluded word) => (Proto.OnExcluded)(int)RequireDefined(word);
+    private static OnExcluded Convert(Proto.OnExcluded word) => RequireDefined((OnExcluded)(int)word);
+    private static Proto.OutputPlace Convert(OutputPlace word) => (Proto.OutputPlace)(int)RequireDefined(word);
+    private static Proto.Placement Convert(PlacementPolicy word) => (Proto.Placement)(int)RequireDefined(word);
+    private static Proto.InputKind Convert(InputKind word) => (Proto.InputKind)(int)RequireDefined(word);
+    private static Proto.AfterOn Convert(AfterOn word) => (Proto.AfterOn)(int)RequireDefined(word);
+    private static Proto.AfterJoin Convert(AfterJoin word) => (Proto.AfterJoin)(int)RequireDefined(word);
 }

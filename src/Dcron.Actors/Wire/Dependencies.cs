@@ -17,7 +17,7 @@ internal static partial class WireMapper
         {
             Joins = { inbox.Joins.Write(ToProto) },
             Missed = { inbox.Missed.Write(ToProto) },
-            Heard = { inbox.Heard.Write(ToProto) },
+            Heard = { inbox.UpstreamOffsets.Write(ToProto) },
         };
         if (inbox.Floor != DateTimeOffset.MinValue) proto.FloorAt = Millis(inbox.Floor);
         if (inbox.PlannedThrough != DateTimeOffset.MinValue) proto.PlannedThroughAt = Millis(inbox.PlannedThrough);
@@ -55,9 +55,11 @@ internal static partial class WireMapper
     public static partial WaitingJoin ToCore(this Proto.WaitingJoin proto);
 
     [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(UndeliveredEnd.Dependents), nameof(Proto.Untold.Followers))]
     private static partial Proto.Untold? ToProto(UndeliveredEnd model);
 
     [MapProperty(nameof(UndeliveredEnd.Due), nameof(UndeliveredEnd.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(Proto.Untold.Followers), nameof(UndeliveredEnd.Dependents))]
     public static partial UndeliveredEnd ToCore(this Proto.Untold proto);
 
     [MapProperty(nameof(Backfill.Left), nameof(Backfill.Left), Use = nameof(AddDueTimes))]
@@ -70,8 +72,8 @@ internal static partial class WireMapper
     private static partial Backfill Plain(Proto.Backfill proto);
 
     [UserMapping(Default = false)]
-    private static void AddDueTimes(ImmutableArray<DateTimeOffset> times, RepeatedField<long>? seconds) => seconds!.AddRange(times.Write(Due));
+    private static void AddDueTimes(ImmutableArray<DateTimeOffset> times, RepeatedField<long>? seconds) => seconds!.AddRange(times.Write(ToDueSeconds));
 
     [UserMapping(Default = false)]
-    private static ImmutableArray<DateTimeOffset> DueTimes(RepeatedField<long> seconds) => seconds.Read(DueTime);
+    private static ImmutableArray<DateTimeOffset> DueTimes(RepeatedField<long> seconds) => seconds.Read(ToDueTime);
 }

@@ -35,19 +35,19 @@ internal static partial class WireMapper
             case JobEvent.ExecutionKilled e: proto.ExecutionKilled = new() { Execution = e.Execution.ToProto(e.Job), Reason = e.Reason }; break;
             case JobEvent.ExecutionEnded e: proto.ExecutionEnded = Ended(e); break;
             case JobEvent.ParentEnded e: proto.ParentEnded = ParentEnded(e); break;
-            case JobEvent.FollowerTold e: proto.FollowerTold = new() { Follower = e.Follower.Value, Number = e.Number }; break;
+            case JobEvent.DependentNotified e: proto.FollowerTold = new() { Follower = e.Dependent.Value, Number = e.Number }; break;
             case JobEvent.JoinSkipped e: proto.JoinSkipped = JoinSkipped(e); break;
             case JobEvent.MarkedSucceeded e: proto.MarkedSucceeded = Marked(e); break;
             case JobEvent.BackfillBegan e: proto.BackfillChanged = new() { Began = e.Backfill.ToProto() }; break;
             case JobEvent.BackfillCancelled: proto.BackfillChanged = new(); break;
-            case JobEvent.TallyRestarted: proto.TallyRestarted = new(); break;
-            default: throw Unknown("Job event", fact.GetType().Name);
+            case JobEvent.CountersReset: proto.TallyRestarted = new(); break;
+            default: throw UnknownKindError("Job event", fact.GetType().Name);
         }
     }
 
     public static JobEvent ToCore(this Proto.JobEvent fact)
     {
-        var job = Job(fact.Job);
+        var job = ToJobId(fact.Job);
         var at = Instant(fact.At);
         switch (fact.KindCase)
         {
@@ -67,12 +67,12 @@ internal static partial class WireMapper
             case Kind.ExecutionEnded: return Ended(job, at, fact.ExecutionEnded);
             case Kind.ExecutionKilled: return new JobEvent.ExecutionKilled(job, at, fact.ExecutionKilled.Execution.ToCore(job), fact.ExecutionKilled.Reason);
             case Kind.ParentEnded: return ParentEnded(fact.ParentEnded, job, at);
-            case Kind.FollowerTold: return new JobEvent.FollowerTold(job, at, Job(fact.FollowerTold.Follower), fact.FollowerTold.Number);
+            case Kind.FollowerTold: return new JobEvent.DependentNotified(job, at, ToJobId(fact.FollowerTold.Follower), fact.FollowerTold.Number);
             case Kind.JoinSkipped: return JoinSkipped(fact.JoinSkipped, job, at);
             case Kind.MarkedSucceeded: return Marked(job, at, fact.MarkedSucceeded);
             case Kind.BackfillChanged: return fact.BackfillChanged.ToCore(job, at);
-            case Kind.TallyRestarted: return new JobEvent.TallyRestarted(job, at);
-            default: throw Unknown("Job event", fact.KindCase);
+            case Kind.TallyRestarted: return new JobEvent.CountersReset(job, at);
+            default: throw UnknownKindError("Job event", fact.KindCase);
         }
     }
 
@@ -83,7 +83,7 @@ internal static partial class WireMapper
         Restored = e.Restored,
         Earlier = { e.Earlier.Write(ToProto) },
         Record = e.Record?.ToProto(e.Job),
-        Saved = Saved(e.Saved),
+        Saved = ToSavedProto(e.Saved),
     };
 
     private static JobEvent.Put Put(JobId job, DateTimeOffset at, Proto.JobPut e) => new(job, at, e.Definition.ToCore(), e.Revision)
@@ -91,7 +91,7 @@ internal static partial class WireMapper
         Restored = e.Restored,
         Earlier = e.Earlier.Read(ToCore),
         Record = e.Record?.ToCore(job),
-        Saved = Saved(e.Saved, e.Definition),
+        Saved = FromSavedProto(e.Saved, e.Definition),
     };
 
     private static partial Proto.JobPaused Paused(JobEvent.Paused e);
@@ -104,7 +104,7 @@ internal static partial class WireMapper
         var proto = new Proto.ExecutionPlanned
         {
             Execution = e.Execution.ToProto(e.Job),
-            Trigger = Word(e.Trigger),
+            Trigger = MapEnum(e.Trigger),
             Attempts = { e.Attempts.Write(ToProto) },
             Forced = e.Forced,
             Overrides = e.Overrides.ToProto(),
@@ -115,7 +115,7 @@ internal static partial class WireMapper
     }
 
     private static JobEvent.ExecutionPlanned Planned(JobId job, DateTimeOffset at, Proto.ExecutionPlanned e) =>
-        new(job, at, e.Execution.ToCore(job), Word(e.Trigger), e.Attempts.Read(ToCore)) { Forced = e.Forced, Overrides = e.Overrides.ToCore(), By = e.By, InPlaceOf = e.HasInPlaceOf ? e.InPlaceOf : null };
+        new(job, at, e.Execution.ToCore(job), MapEnum(e.Trigger), e.Attempts.Read(ToCore)) { Forced = e.Forced, Overrides = e.Overrides.ToCore(), By = e.By, InPlaceOf = e.HasInPlaceOf ? e.InPlaceOf : null };
 
     private static JobEvent.AttemptMoved Moved(JobId job, DateTimeOffset at, Proto.AttemptMoved e) =>
         new(job, at, e.From.ToCore(job), e.To is null ? null : ToCore(e.To));
@@ -125,30 +125,30 @@ internal static partial class WireMapper
         After = Millis(e.After),
         Through = Millis(e.Through),
         Reason = e.Reason,
-        Followers = { e.Followers.Write(f => f.Value) },
-        Told = { e.Told.Write(Due) },
+        Followers = { e.Dependents.Write(f => f.Value) },
+        Told = { e.NotifiedDueTimes.Write(ToDueSeconds) },
         Unintended = e.Unintended,
     };
 
     private static JobEvent.DueTimesSkipped Skipped(JobId job, DateTimeOffset at, Proto.DueTimesSkipped e) =>
         new(job, at, Instant(e.After), Instant(e.Through), e.Reason)
         {
-            Followers = e.Followers.Read(f => Job(f)),
-            Told = e.Told.Read(DueTime),
+            Dependents = e.Followers.Read(f => ToJobId(f)),
+            NotifiedDueTimes = e.Told.Read(ToDueTime),
             Unintended = e.Unintended,
         };
 
     private static Proto.ExecutionEnded Ended(JobEvent.ExecutionEnded e) => new()
     {
         Execution = e.Execution.ToProto(e.Job),
-        Outcome = Word(e.Outcome),
+        Outcome = MapEnum(e.Outcome),
         Reason = e.Reason,
-        Followers = { e.Followers.Write(f => f.Value) },
+        Followers = { e.Dependents.Write(f => f.Value) },
         IsOrphan = e.IsOrphan,
     };
 
     private static JobEvent.ExecutionEnded Ended(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
-        new(job, at, e.Execution.ToCore(job), Word(e.Outcome), e.Reason) { Followers = e.Followers.Read(f => Job(f)), IsOrphan = e.IsOrphan };
+        new(job, at, e.Execution.ToCore(job), MapEnum(e.Outcome), e.Reason) { Dependents = e.Followers.Read(f => ToJobId(f)), IsOrphan = e.IsOrphan };
 
     private static Proto.MarkedSucceeded Marked(JobEvent.MarkedSucceeded e) => new()
     {
@@ -157,19 +157,21 @@ internal static partial class WireMapper
         By = e.By,
         Reason = e.Reason,
         BackfillId = e.BackfillId,
-        Followers = { e.Followers.Write(f => f.Value) },
+        Followers = { e.Dependents.Write(f => f.Value) },
     };
 
     private static JobEvent.MarkedSucceeded Marked(JobId job, DateTimeOffset at, Proto.MarkedSucceeded e) =>
-        new(job, at, e.Execution.ToCore(job), e.InPlaceOf, e.By, e.Reason) { BackfillId = e.BackfillId, Followers = e.Followers.Read(f => Job(f)) };
+        new(job, at, e.Execution.ToCore(job), e.InPlaceOf, e.By, e.Reason) { BackfillId = e.BackfillId, Dependents = e.Followers.Read(f => ToJobId(f)) };
 
     private static partial Proto.ParentEnded ParentEnded(JobEvent.ParentEnded e);
     private static partial JobEvent.ParentEnded ParentEnded(Proto.ParentEnded e, JobId job, DateTimeOffset at);
 
     [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(Seconds))]
+    [MapProperty(nameof(JobEvent.JoinSkipped.Dependents), nameof(Proto.JoinSkipped.Followers))]
     private static partial Proto.JoinSkipped JoinSkipped(JobEvent.JoinSkipped e);
 
     [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(FromSeconds))]
+    [MapProperty(nameof(Proto.JoinSkipped.Followers), nameof(JobEvent.JoinSkipped.Dependents))]
     private static partial JobEvent.JoinSkipped JoinSkipped(Proto.JoinSkipped e, JobId job, DateTimeOffset at);
 
     public static JobEvent ToCore(this Proto.BackfillChanged e, JobId job, DateTimeOffset at) =>
@@ -178,5 +180,5 @@ internal static partial class WireMapper
     public static partial Proto.PlannedAttempt ToProto(this PlannedAttempt model);
 
     private static PlannedAttempt ToCore(Proto.PlannedAttempt? attempt) =>
-        new(Require(attempt).Node, Process(attempt.On), attempt.Number, Instant(attempt.StartAt));
+        new(Require(attempt).Node, ToIncarnation(attempt.On), attempt.Number, Instant(attempt.StartAt));
 }

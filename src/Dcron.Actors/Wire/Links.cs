@@ -1,6 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
 using Google.Protobuf;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
@@ -22,8 +23,12 @@ internal static partial class WireMapper
     public static partial LinkRefused ToCore(this Proto.LinkRefused proto);
     public static partial Proto.LinkFarewell ToProto(this LinkShutdown model);
     public static partial LinkShutdown ToCore(this Proto.LinkFarewell proto);
+    [MapProperty(nameof(Proto.LinkedNode.Warrant), nameof(LinkedNode.Lease))]
     public static partial LinkedNode ToCore(this Proto.LinkedNode proto);
-    public static partial Bar ToCore(this Proto.LinkBar proto);
+
+    [MapProperty(nameof(LinkedNode.Lease), nameof(Proto.LinkedNode.Warrant))]
+    private static partial Proto.LinkedNode? ToProto(LinkedNode model);
+    public static partial BarredExecutor ToCore(this Proto.LinkBar proto);
 
     public static partial Proto.LinkCall ToProto(this LinkCall model);
     public static LinkCall ToCore(this Proto.LinkCall call) => new(Require(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
@@ -31,10 +36,10 @@ internal static partial class WireMapper
     private static RegistryChange Required(Proto.RollChange? change) => Require(change).ToCore();
 
     private static Absence ToCore(Proto.LinkAbsence absence) =>
-        new(Process(absence.Process), Instant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
+        new(ToIncarnation(absence.Process), Instant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
 
     private static int Convert(LinkOffer word) => (int)word;
-    private static LinkOffer ToLinkOffer(int number) => Known((LinkOffer)number);
+    private static LinkOffer ToLinkOffer(int number) => RequireDefined((LinkOffer)number);
 
     public static Proto.AskLinked ToProto(AskLinked asked)
     {
@@ -46,5 +51,5 @@ internal static partial class WireMapper
     public static AskLinked ToCore(Proto.AskLinked asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
             ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)
-            : throw Unknown("Question to a linked executor", asked.Manifest);
+            : throw UnknownKindError("Question to a linked executor", asked.Manifest);
 }

@@ -30,7 +30,7 @@ internal static partial class WireMapper
     public static partial Proto.DownNodes ToProto(this DownNodes model);
     public static partial DownNodes ToCore(this Proto.DownNodes proto);
     public static partial Proto.MemberReloaded ToProto(this MemberReloaded model);
-    public static MemberReloaded ToCore(this Proto.MemberReloaded proto) => new(Process(proto.From), Require(proto.Profile).ToCore());
+    public static MemberReloaded ToCore(this Proto.MemberReloaded proto) => new(ToIncarnation(proto.From), Require(proto.Profile).ToCore());
     public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
     public static partial SchedulerBeat ToCore(this Proto.SchedulerBeat proto);
 
@@ -65,13 +65,13 @@ internal static partial class WireMapper
     private static Proto.NodeAttempt? ToNodeAttempt(AttemptView attempt)
     {
         var startAt = attempt.StartAt ?? attempt.Id.Execution.Due;
-        var proto = new Proto.NodeAttempt { Id = attempt.Id.ToProto(), State = attempt.State.Word(), StartAt = Millis(startAt) };
+        var proto = new Proto.NodeAttempt { Id = attempt.Id.ToProto(), State = attempt.State.ToWireName(), StartAt = Millis(startAt) };
         if (attempt.StartedAt is { } started) proto.StartedAt = Millis(started);
         return proto;
     }
 
     private static AttemptView ToCore(Proto.NodeAttempt attempt) =>
-        new(attempt.Id.ToCore(), State(attempt.State), Instant(attempt.StartAt), Instant(attempt.HasStartedAt, attempt.StartedAt), Result: null);
+        new(attempt.Id.ToCore(), ToAttemptState(attempt.State), Instant(attempt.StartAt), Instant(attempt.HasStartedAt, attempt.StartedAt), Result: null);
 
     public static JournalView ToCore(this Proto.JournalView journal) =>
         new(journal.Id, journal.SequenceNr, journal.Snapshot, journal.HasLastWrite ? Duration(journal.LastWrite) : null);
@@ -84,7 +84,7 @@ internal static partial class WireMapper
     private static partial Proto.ExpectedDue? ToProto(ExpectedDue model);
 
     private static ExpectedDue ToCore(Proto.ExpectedDue expected) =>
-        new(Job(expected.Job), DueTime(expected.Due), expected.Schedule, expected.HasTimeZone ? expected.TimeZone : null);
+        new(ToJobId(expected.Job), ToDueTime(expected.Due), expected.Schedule, expected.HasTimeZone ? expected.TimeZone : null);
 
     public static Proto.Roster? ToProto(this Roster roster)
     {
@@ -106,10 +106,10 @@ internal static partial class WireMapper
     public static partial Proto.AdoptingProcess ToProto(this AdoptingProcess model);
     public static partial AdoptingProcess ToCore(this Proto.AdoptingProcess proto);
 
-    private static Proto.NodeStanding Convert(NodeStanding word) => (Proto.NodeStanding)(int)Known(word);
-    private static NodeStanding Convert(Proto.NodeStanding word) => Known((NodeStanding)(int)word);
-    private static int Convert(ListChangeKind word) => (int)Known(word);
-    private static ListChangeKind ToListChangeKind(int number) => Known((ListChangeKind)number);
+    private static Proto.NodeStanding Convert(NodeStanding word) => (Proto.NodeStanding)(int)RequireDefined(word);
+    private static NodeStanding Convert(Proto.NodeStanding word) => RequireDefined((NodeStanding)(int)word);
+    private static int Convert(ListChangeKind word) => (int)RequireDefined(word);
+    private static ListChangeKind ToListChangeKind(int number) => RequireDefined((ListChangeKind)number);
 
     private static Proto.Stalls ToProto(ImmutableArray<Stall> stalls) => new() { Items = { stalls.Write(ToProto) } };
     private static ImmutableArray<Stall> ToCore(Proto.Stalls stalls) => stalls.Items.Read(ToCore);

@@ -24,12 +24,12 @@ internal static partial class WireMapper
     public static Proto.OrderBatch ToProto(this OrderBatch batch) =>
         new() { Term = batch.Term, To = batch.To.Value, Number = batch.Number, Orders = { batch.Orders.Write(ToProto) } };
 
-    public static OrderBatch ToCore(this Proto.OrderBatch batch) => new(batch.Term, Process(batch.To), batch.Number, batch.Orders.Read(ToCore));
+    public static OrderBatch ToCore(this Proto.OrderBatch batch) => new(batch.Term, ToIncarnation(batch.To), batch.Number, batch.Orders.Read(ToCore));
 
     public static Proto.ReportBatch ToProto(this ReportBatch batch) =>
         new() { Term = batch.Term, From = batch.From.Value, Reports = { batch.Reports.Write(ToProto) } };
 
-    public static ReportBatch ToCore(this Proto.ReportBatch batch) => new(batch.Term, Process(batch.From), batch.Reports.Read(ToCore));
+    public static ReportBatch ToCore(this Proto.ReportBatch batch) => new(batch.Term, ToIncarnation(batch.From), batch.Reports.Read(ToCore));
 
     public static partial Proto.PulseRequest ToProto(this PulseRequest model);
 
@@ -46,27 +46,27 @@ internal static partial class WireMapper
     public static partial Proto.DrainNotice ToProto(this DrainNotice model);
 
     public static DrainNotice ToCore(this Proto.DrainNotice notice) =>
-        new(notice.Term, Process(notice.From)) { StoppedBy = Instant(notice.HasStoppedBy, notice.StoppedBy) };
+        new(notice.Term, ToIncarnation(notice.From)) { StoppedBy = Instant(notice.HasStoppedBy, notice.StoppedBy) };
 
     public static partial Proto.PortRefused ToProto(this PortRefused model);
-    public static PortRefused ToCore(this Proto.PortRefused vote) => new(Process(vote.Of), Process(vote.By), Instant(vote.HasStoppedBy, vote.StoppedBy));
+    public static PortRefused ToCore(this Proto.PortRefused vote) => new(ToIncarnation(vote.Of), ToIncarnation(vote.By), Instant(vote.HasStoppedBy, vote.StoppedBy));
 
     public static Proto.Pulse ToProto(this Pulse pulse)
     {
-        var proto = new Proto.Pulse { Term = pulse.Term, To = pulse.To.Value, Stamp = pulse.Stamp, HasList = pulse.Word.HasList, Spares = pulse.Word.Spares };
-        if (pulse.Word.LookAge is { } age) proto.LookAgeMs = (long)Math.Ceiling(age.TotalMilliseconds);
+        var proto = new Proto.Pulse { Term = pulse.Term, To = pulse.To.Value, Stamp = pulse.Stamp, HasList = pulse.Verdict.HasList, Spares = pulse.Verdict.KeepsExecutor };
+        if (pulse.Verdict.ObservationAge is { } age) proto.LookAgeMs = (long)Math.Ceiling(age.TotalMilliseconds);
         return proto;
     }
 
-    public static Pulse ToCore(this Proto.Pulse pulse) => new(pulse.Term, Process(pulse.To), pulse.Stamp)
+    public static Pulse ToCore(this Proto.Pulse pulse) => new(pulse.Term, ToIncarnation(pulse.To), pulse.Stamp)
     {
-        Word = new MembershipVerdict(pulse.HasList, pulse.Spares, pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null),
+        Verdict = new MembershipVerdict(pulse.HasList, pulse.Spares, pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null),
     };
 
     private static LedgerEntry ToCore(Proto.LedgerEntry entry) =>
-        new(entry.Id.ToCore(), Known((LedgerPhase)(int)entry.Phase), Instant(entry.HasStartedAt, entry.StartedAt)) { Adopted = entry.Adopted };
+        new(entry.Id.ToCore(), RequireDefined((LedgerPhase)(int)entry.Phase), Instant(entry.HasStartedAt, entry.StartedAt)) { Adopted = entry.Adopted };
 
-    private static Proto.LedgerPhase Convert(LedgerPhase word) => (Proto.LedgerPhase)(int)Known(word);
+    private static Proto.LedgerPhase Convert(LedgerPhase word) => (Proto.LedgerPhase)(int)RequireDefined(word);
 
     public static Proto.Order ToProto(this Order order) => order switch
     {
@@ -76,7 +76,7 @@ internal static partial class WireMapper
         Order.CutOff cutOff => new() { CutOff = cutOff.Attempt.ToProto() },
         Order.SyncCrontabs => new() { SyncCrontabs = true },
         Order.Acknowledge acknowledge => new() { Acknowledge = acknowledge.Attempt.ToProto() },
-        _ => throw Unknown("Order", order.GetType().Name),
+        _ => throw UnknownKindError("Order", order.GetType().Name),
     };
 
     private static Order ToCore(Proto.Order order) => order.KindCase switch
@@ -87,7 +87,7 @@ internal static partial class WireMapper
         Proto.Order.KindOneofCase.CutOff => new Order.CutOff(order.CutOff.ToCore()),
         Proto.Order.KindOneofCase.SyncCrontabs => new Order.SyncCrontabs(),
         Proto.Order.KindOneofCase.Acknowledge => new Order.Acknowledge(order.Acknowledge.ToCore()),
-        _ => throw Unknown("Order", order.KindCase),
+        _ => throw UnknownKindError("Order", order.KindCase),
     };
 
     public static partial Proto.ArmedAttempt ToProto(this ArmedAttempt model);
@@ -95,7 +95,7 @@ internal static partial class WireMapper
     public static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) => new(
         attempt.Id.ToCore(),
         Instant(attempt.StartAt),
-        Word(attempt.Trigger),
+        MapEnum(attempt.Trigger),
         attempt.Revision,
         attempt.Work.ToCore(),
         attempt.HasTimeout ? Duration(attempt.Timeout) : null,
@@ -123,7 +123,7 @@ internal static partial class WireMapper
             case Report.Finished finished: proto.Finished = finished.Result.ToProto(); break;
             case Report.Disarmed disarmed: (proto.Disarmed, proto.Revocation) = (new(), disarmed.Revocation); break;
             case Report.DisarmRefused: proto.DisarmRefused = new(); break;
-            default: throw Unknown("Report", report.GetType().Name);
+            default: throw UnknownKindError("Report", report.GetType().Name);
         }
         return proto;
     }
@@ -137,7 +137,7 @@ internal static partial class WireMapper
             Proto.Report.KindOneofCase.Finished => new Report.Finished(attempt, report.Finished.ToCore()),
             Proto.Report.KindOneofCase.Disarmed => new Report.Disarmed(attempt, report.Revocation),
             Proto.Report.KindOneofCase.DisarmRefused => new Report.DisarmRefused(attempt),
-            _ => throw Unknown("Report", report.KindCase),
+            _ => throw UnknownKindError("Report", report.KindCase),
         };
     }
 }

@@ -39,7 +39,7 @@ internal static partial class WireMapper
     public static partial JobsUpdate ToCore(this Proto.JobsTold proto);
 
     public static partial Proto.ListJobs ToProto(this ListJobs model);
-    public static ListJobs ToCore(this Proto.ListJobs query) => new(query.HasAfter ? Job(query.After) : null, query.Limit) { Deleted = query.Deleted };
+    public static ListJobs ToCore(this Proto.ListJobs query) => new(query.HasAfter ? ToJobId(query.After) : null, query.Limit) { Deleted = query.Deleted };
 
     public static partial Proto.JobPage ToProto(this Page<JobView> model);
     public static Page<JobView> ToCore(this Proto.JobPage page) => new(page.Items.Read(ToCore), page.HasNext ? page.Next : null);

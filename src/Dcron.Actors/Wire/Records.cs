@@ -24,7 +24,7 @@ internal static partial class WireMapper
     public static partial Proto.DeleteHistory ToProto(this DeleteHistory model);
     public static partial DeleteHistory ToCore(this Proto.DeleteHistory proto);
     public static partial Proto.DeleteOutput ToProto(this DeleteOutput model);
-    public static DeleteOutput ToCore(this Proto.DeleteOutput asked) => new(Job(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
+    public static DeleteOutput ToCore(this Proto.DeleteOutput asked) => new(ToJobId(asked.Job), asked.Execution?.ToCore(), asked.HasCursor ? asked.Cursor : null);
     public static partial Proto.OutputDeleted ToProto(this OutputDeleted model);
     public static OutputDeleted ToCore(this Proto.OutputDeleted done) => new(done.Executions, done.HasNext ? done.Next : null);
     public static partial Proto.HistoryDeleted ToProto(this HistoryDeleted model);
@@ -50,7 +50,7 @@ internal static partial class WireMapper
     public static partial Proto.ListExecutions ToProto(this ListExecutions model);
 
     public static ListExecutions ToCore(this Proto.ListExecutions query) =>
-        new(Job(query.Job), query.HasCursor ? query.Cursor : null, query.Limit);
+        new(ToJobId(query.Job), query.HasCursor ? query.Cursor : null, query.Limit);
 
     [MapNestedProperties(nameof(ExecutionsListed.Page))]
     public static partial Proto.ExecutionsListed ToProto(this ExecutionsListed model);
@@ -67,7 +67,7 @@ internal static partial class WireMapper
     public static partial Proto.ReadSummary ToProto(this ReadSummary model);
 
     public static ReadSummary ToCore(this Proto.ReadSummary query) =>
-        new(Instant(query.After), Instant(query.Through), query.HasBehind ? Job(query.Behind) : null);
+        new(Instant(query.After), Instant(query.Through), query.HasBehind ? ToJobId(query.Behind) : null);
 
     public static Proto.SummaryRead ToProto(this SummaryRead read)
     {
@@ -76,7 +76,7 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static SummaryRead ToCore(this Proto.SummaryRead read) => new(read.Jobs.Read(ToCore), read.HasNext ? Job(read.Next) : null);
+    public static SummaryRead ToCore(this Proto.SummaryRead read) => new(read.Jobs.Read(ToCore), read.HasNext ? ToJobId(read.Next) : null);
 
     public static Proto.JobSummary ToProto(this JobSummary summary)
     {
@@ -89,7 +89,7 @@ internal static partial class WireMapper
     public static JobSummary ToCore(this Proto.JobSummary summary)
     {
         var successes = summary.Successes.Chunk(3).Where(three => three.Length == 3).Select(three => new DueSeries(three[0], three[1], (int)three[2]));
-        return new JobSummary(Job(summary.Job), [.. successes], summary.Others?.ToCore().Range ?? JobSummary.NoOthers) { IsOmitted = summary.IsOmitted };
+        return new JobSummary(ToJobId(summary.Job), [.. successes], summary.Others?.ToCore().Range ?? JobSummary.NoOthers) { IsOmitted = summary.IsOmitted };
     }
 
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
@@ -120,7 +120,7 @@ internal static partial class WireMapper
         var proto = new Proto.AttemptRecord
         {
             Id = record.Id.ToProto(job),
-            Trigger = Word(record.Trigger),
+            Trigger = MapEnum(record.Trigger),
             Revision = record.Revision,
             Result = record.Result.ToProto(),
             Output = record.Output,
@@ -135,7 +135,7 @@ internal static partial class WireMapper
 
     private static AttemptRecord ToCore(Proto.AttemptRecord record, JobId job) => new(
         record.Id.ToCore(job),
-        Word(record.Trigger),
+        MapEnum(record.Trigger),
         record.Revision,
         record.Result.ToCore(),
         record.Output,
@@ -149,10 +149,10 @@ internal static partial class WireMapper
     {
         var query = new ExecutionQuery
         {
-            Job = search.HasJob ? Job(search.Job) : null,
+            Job = search.HasJob ? ToJobId(search.Job) : null,
             Node = search.HasNode ? search.Node : null,
-            Outcomes = search.Outcomes.Read(Word),
-            Trigger = search.Trigger == Proto.Trigger.Unspecified ? null : Word(search.Trigger),
+            Outcomes = search.Outcomes.Read(MapEnum),
+            Trigger = search.Trigger == Proto.Trigger.Unspecified ? null : MapEnum(search.Trigger),
             From = Instant(search.HasFrom, search.From),
             To = Instant(search.HasTo, search.To),
             Output = search.HasOutput ? search.Output : null,
@@ -163,7 +163,7 @@ internal static partial class WireMapper
     public static partial Proto.ReadChart ToProto(this ReadChart model);
 
     public static ReadChart ToCore(this Proto.ReadChart query) =>
-        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? Job(query.Job) : null) { Except = query.Except.Read(ToCore) };
+        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? ToJobId(query.Job) : null) { Except = query.Except.Read(ToCore) };
 
     public static Proto.ChartRead ToProto(this ChartRead read)
     {
@@ -182,8 +182,8 @@ internal static partial class WireMapper
     public static partial Proto.ChartStep ToProto(this ChartStep model);
     public static partial ChartLateness ToCore(this Proto.ChartLateness proto);
 
-    private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) => new() { Outcome = Word(count.Key), Count = count.Value };
+    private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) => new() { Outcome = MapEnum(count.Key), Count = count.Value };
 
     private static ChartStep ToCore(Proto.ChartStep step, DateTimeOffset from) =>
-        new(from, step.Outcomes.ToImmutableSortedDictionary(o => Word(o.Outcome), o => o.Count), step.Lateness?.ToCore());
+        new(from, step.Outcomes.ToImmutableSortedDictionary(o => MapEnum(o.Outcome), o => o.Count), step.Lateness?.ToCore());
 }

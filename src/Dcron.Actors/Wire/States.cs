@@ -27,8 +27,8 @@ internal static partial class WireMapper
     public static partial Proto.EarlierDefinition ToProto(this EarlierDefinition model);
     public static partial EarlierDefinition ToCore(this Proto.EarlierDefinition proto);
 
-    private static Proto.Drains? UnlessNone(Drains drains) => drains == Drains.None ? null : drains.ToProto();
-    private static Drains OrNone(Proto.Drains? drains) => drains?.ToCore() ?? Drains.None;
+    private static Proto.Drains? ToProtoOrNull(Drains drains) => drains == Drains.None ? null : drains.ToProto();
+    private static Drains ToCoreOrNone(Proto.Drains? drains) => drains?.ToCore() ?? Drains.None;
 
     private static Proto.Follows ToProto(ImmutableArray<ParentsNoted> jobs) => new() { Jobs = { jobs.Write(ToProto) } };
     private static ImmutableArray<ParentsNoted> ToCore(Proto.Follows follows) => follows.Jobs.Read(ToCore);
@@ -38,16 +38,16 @@ internal static partial class WireMapper
         Events = { entry.Events.Write(ToProto) },
         Roster = { entry.Roster.Write(ToProto) },
         Adopting = { entry.Adopting.Write(ToProto) },
-        OwesEnds = entry.OwesEnds,
-        EndsTold = { entry.EndsTold.Select(id => id.ToProto()) },
+        OwesEnds = entry.NeedsNotification,
+        EndsTold = { entry.SettledNotifications.Select(id => id.ToProto()) },
     };
 
     public static PartitionEvents ToCore(this Proto.PartitionEvents entry) => new(entry.Events.Read(ToCore))
     {
         Roster = entry.Roster.Read(ToCore),
         Adopting = entry.Adopting.Read(ToCore),
-        OwesEnds = entry.OwesEnds,
-        EndsTold = [.. entry.EndsTold.Select(id => id.ToCore())],
+        NeedsNotification = entry.OwesEnds,
+        SettledNotifications = [.. entry.EndsTold.Select(id => id.ToCore())],
     };
 
     public static Proto.PartitionSnapshot ToProto(this PartitionSnapshot snapshot) => new()
@@ -62,7 +62,7 @@ internal static partial class WireMapper
         Ended = { snapshot.Ended.Write(e => new Proto.EndedExecution { Execution = ToProto(e.Execution, default), At = Millis(e.At) }) },
         Deleted = { snapshot.Deleted.Write(ToProto) },
         Term = snapshot.Term,
-        OwedEnds = { snapshot.OwedEnds.Select(end => end.ToProto()) },
+        OwedEnds = { snapshot.PendingNotifications.Select(end => end.ToProto()) },
     };
 
     public static PartitionSnapshot ToCore(this Proto.PartitionSnapshot snapshot) =>
@@ -75,7 +75,7 @@ internal static partial class WireMapper
             Ended = snapshot.Ended.Read(ended => new EndedExecution(ToCore(ended.Execution, default), Instant(ended.At))),
             Deleted = snapshot.Deleted.Read(ToCore),
             Term = snapshot.Term,
-            OwedEnds = [.. snapshot.OwedEnds.Select(end => end.ToCore())],
+            PendingNotifications = [.. snapshot.OwedEnds.Select(end => end.ToCore())],
         };
 
     public static Proto.KeeperSnapshot ToProto(this ClusterStateSnapshot snapshot)
@@ -86,7 +86,7 @@ internal static partial class WireMapper
 
     public static ClusterStateSnapshot ToCore(this Proto.KeeperSnapshot snapshot) => new(
         snapshot.Term,
-        WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type) ? type.Read(snapshot.State.ToByteArray()) : throw Unknown("Kept state", snapshot.Manifest));
+        WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type) ? type.Read(snapshot.State.ToByteArray()) : throw UnknownKindError("Kept state", snapshot.Manifest));
 
     public static Proto.JobState ToProto(this JobState state)
     {
@@ -106,7 +106,7 @@ internal static partial class WireMapper
             RecentRuns = { state.RecentRuns.Write(r => ToProto(r, job)) },
             LastNode = state.LastNode,
             Rate = state.Rate == JobRate.None ? null : new Proto.JobRate { SinceAt = Millis(state.Rate.Since), Count = state.Rate.Count },
-            Following = state.FollowerInbox.ToProto(),
+            Following = state.DependentInbox.ToProto(),
             Telling = state.ParentOutbox.ToProto(),
             Backfill = state.Backfill?.ToProto(),
             Ended = state.Recent.Packed,
@@ -142,7 +142,7 @@ internal static partial class WireMapper
             RecentRuns = state.RecentRuns.Read(r => ToCore(r, job)),
             LastNode = state.LastNode,
             Rate = state.Rate is { } rate ? new JobRate(Instant(rate.SinceAt), rate.Count) : JobRate.None,
-            FollowerInbox = state.Following.ToCore(),
+            DependentInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),
             Backfill = state.Backfill?.ToCore(),
             Recent = recent,
@@ -166,9 +166,9 @@ internal static partial class WireMapper
         return proto;
     }
 
-    public static DeletedJob ToCore(this Proto.DeletedJob job) => new(Job(job.Job), Instant(job.At), job.Pause?.ToCore(), job.Definitions.Read(ToCore))
+    public static DeletedJob ToCore(this Proto.DeletedJob job) => new(ToJobId(job.Job), Instant(job.At), job.Pause?.ToCore(), job.Definitions.Read(ToCore))
     {
-        Record = job.Record?.ToCore(Job(job.Job)),
+        Record = job.Record?.ToCore(ToJobId(job.Job)),
         Predecessors = job.Predecessors.Read(one => one.ToCore()),
         KeptFor = job.HasKeptMillis ? TimeSpan.FromMilliseconds(job.KeptMillis) : null,
     };
@@ -190,12 +190,12 @@ internal static partial class WireMapper
     // 0 means that the count follows from the stored outcomes, as in data of older releases. -1 means that a mark or a resume has reset it without adding an outcome.
     private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent)
     {
-        if (failures == FailureStreak.Of(last, recent)) return 0;
+        if (failures == FailureStreak.FromOutcomes(last, recent)) return 0;
         return failures > 0 ? failures : -1;
     }
 
     private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        stored == 0 ? FailureStreak.Of(last, recent) : Math.Max(stored, 0);
+        stored == 0 ? FailureStreak.FromOutcomes(last, recent) : Math.Max(stored, 0);
 
     // Empty counters are omitted, because most jobs of a large cluster may never have run.
     public static Proto.Tally? ToProto(this Counters counters)
@@ -228,10 +228,10 @@ internal static partial class WireMapper
     }
 
     public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>
-        new() { Execution = last.Execution.ToProto(job), Outcome = Word(last.Outcome), Reason = last.Reason, At = Millis(last.At) };
+        new() { Execution = last.Execution.ToProto(job), Outcome = MapEnum(last.Outcome), Reason = last.Reason, At = Millis(last.At) };
 
     public static LastOutcome ToCore(this Proto.LastOutcome last, JobId job) =>
-        new(last.Execution.ToCore(job), Word(last.Outcome), last.Reason, Instant(last.At));
+        new(last.Execution.ToCore(job), MapEnum(last.Outcome), last.Reason, Instant(last.At));
 
     public static Proto.RecentRun ToProto(RecentRun run, JobId job)
     {
@@ -251,7 +251,7 @@ internal static partial class WireMapper
         var proto = new Proto.OpenExecution
         {
             Id = execution.Id.ToProto(job),
-            Trigger = Word(execution.Trigger),
+            Trigger = MapEnum(execution.Trigger),
             Revision = execution.Revision,
             Withdrawn = execution.Withdrawn,
             Forced = execution.Forced,
@@ -266,7 +266,7 @@ internal static partial class WireMapper
     }
 
     private static OpenExecution ToCore(Proto.OpenExecution execution, JobId job) =>
-        new(execution.Id.ToCore(job), Word(execution.Trigger), execution.Revision, execution.Attempts.Read(a => ToCore(a, job)))
+        new(execution.Id.ToCore(job), MapEnum(execution.Trigger), execution.Revision, execution.Attempts.Read(a => ToCore(a, job)))
         {
             Withdrawn = execution.Withdrawn,
             Forced = execution.Forced,
@@ -284,7 +284,7 @@ internal static partial class WireMapper
             Id = attempt.Id.ToProto(job),
             On = attempt.On.Value,
             StartAt = Millis(attempt.StartAt),
-            Phase = (Proto.AttemptPhase)(int)Known(attempt.Phase),
+            Phase = (Proto.AttemptPhase)(int)RequireDefined(attempt.Phase),
             Result = attempt.Result?.ToProto(),
         };
         if (attempt.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
@@ -293,8 +293,8 @@ internal static partial class WireMapper
 
     private static OpenAttempt ToCore(Proto.OpenAttempt attempt, JobId job) => new(
         attempt.Id.ToCore(job),
-        Process(attempt.On),
+        ToIncarnation(attempt.On),
         Instant(attempt.StartAt),
-        Known((AttemptPhase)(int)attempt.Phase),
+        RequireDefined((AttemptPhase)(int)attempt.Phase),
         attempt.Result is null ? null : attempt.Result.ToCore()) { PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt) };
 }

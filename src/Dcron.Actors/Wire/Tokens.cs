@@ -38,7 +38,7 @@ internal static partial class WireMapper
     public static OnBehalf ToCore(Proto.OnBehalf asked) =>
         WireTable.ByManifest.TryGetValue(asked.Manifest, out var type) && type.Type.IsSubclassOf(typeof(JobCommand))
             ? new OnBehalf(ToCore(asked.Caller), (JobCommand)type.Read(asked.Command.ToByteArray()))
-            : throw Unknown("Command", asked.Manifest);
+            : throw UnknownKindError("Command", asked.Manifest);
 
     [MapNestedProperties(nameof(TokenCommand.Create.Wish))]
     public static partial Proto.CreateToken ToProto(this TokenCommand.Create model);
@@ -47,7 +47,7 @@ internal static partial class WireMapper
         ToCore(command.By),
         command.Id,
         command.Hash,
-        new TokenRequest(command.Name, Known((Role)command.Role), command.Labels.Read(ToCore), command.HasLasts ? Duration(command.Lasts) : null));
+        new TokenRequest(command.Name, RequireDefined((Role)command.Role), command.Labels.Read(ToCore), command.HasLasts ? Duration(command.Lasts) : null));
 
     public static partial Proto.TokenAnswer ToProto(this TokenAnswer model);
     public static TokenAnswer ToCore(this Proto.TokenAnswer answer) => Plain(answer) with { Refusal = answer.HasRefusal ? answer.Refusal : null };
@@ -73,11 +73,11 @@ internal static partial class WireMapper
     private static partial AccessToken Plain(Proto.AccessToken proto);
 
     private static int Convert(Role word) => (int)word;
-    private static Role ToRole(int number) => Known((Role)number);
+    private static Role ToRole(int number) => RequireDefined((Role)number);
     private static int Convert(TokenUse word) => (int)word;
-    private static TokenUse ToTokenUse(int number) => Known((TokenUse)number);
+    private static TokenUse ToTokenUse(int number) => RequireDefined((TokenUse)number);
     private static int Convert(TokenFault word) => (int)word;
-    private static TokenFault ToTokenFault(int number) => Known((TokenFault)number);
+    private static TokenFault ToTokenFault(int number) => RequireDefined((TokenFault)number);
     private static int Convert(CallerKind word) => (int)word;
-    private static CallerKind ToCallerKind(int number) => Known((CallerKind)number);
+    private static CallerKind ToCallerKind(int number) => RequireDefined((CallerKind)number);
 }

@@ -31,12 +31,12 @@ internal static partial class WireMapper
     public static TrustCommand.Rotate ToCore(this Proto.RotateAuthority _) => new();
 
     public static partial Proto.TrustAnswer ToProto(this TrustAnswer model);
-    public static TrustAnswer ToCore(this Proto.TrustAnswer answer) => new(Require(answer.Book).ToCore(), Given(answer.Refusal), [.. answer.Behind]);
+    public static TrustAnswer ToCore(this Proto.TrustAnswer answer) => new(Require(answer.Book).ToCore(), NullIfEmpty(answer.Refusal), [.. answer.Behind]);
 
     private static ClusterTrust Required(Proto.ClusterTrust? cluster) => Require(cluster).ToCore();
     private static NextAuthority Required(Proto.NextAuthority? next) => Require(next).ToCore();
 
-    private static Invitation ToCore(Proto.Invitation one) => new(one.Id, one.Hash, [.. one.Roles], Instant(one.ExpiresAt), Given(one.SpentBy));
+    private static Invitation ToCore(Proto.Invitation one) => new(one.Id, one.Hash, [.. one.Roles], Instant(one.ExpiresAt), NullIfEmpty(one.SpentBy));
 
     private static TrustedNode ToCore(Proto.TrustedNode? node) =>
         new(Require(node).Name, node.Key, [.. node.Roles], node.Remoting, node.Https, Instant(node.HasRevokedAt, node.RevokedAt));

@@ -26,46 +26,46 @@ internal static class Values
 
     /// <summary>Rejects fractional seconds instead of truncating them, because a due time is part of an ID.</summary>
     [UserMapping(Ignore = true)]
-    public static long Due(DateTimeOffset due) =>
+    public static long ToDueSeconds(DateTimeOffset due) =>
         due.UtcTicks % TimeSpan.TicksPerSecond == 0
             ? due.ToUnixTimeSeconds()
             : throw new SerializationException($"Due time {due:O} cannot be written: a due time is in whole seconds.");
 
     [UserMapping(Ignore = true)]
-    public static DateTimeOffset DueTime(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
+    public static DateTimeOffset ToDueTime(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
 
-    public static string Text(JobId job) => job.Value;
+    public static string ToJobName(JobId job) => job.Value;
 
-    public static JobId Job(string name) => Job(name, default);
+    public static JobId ToJobId(string name) => ToJobId(name, default);
 
-    public static JobId Job(string name, JobId within)
+    public static JobId ToJobId(string name, JobId within)
     {
         if (name.Length == 0 && within != default) return within;
         return JobId.TryOf(name, out var job) ? job : throw new SerializationException($"'{name}' is not a job name: {JobId.Rule}.");
     }
 
-    public static long Number(Incarnation process) => process.Value;
+    public static long ToInt64(Incarnation process) => process.Value;
 
-    public static Incarnation Process(long value) => new(value);
+    public static Incarnation ToIncarnation(long value) => new(value);
 
     public static ByteString Bytes(ImmutableArray<byte> bytes) => ByteString.CopyFrom(bytes.AsSpan());
 
     public static ImmutableArray<byte> Bytes(ByteString bytes) => [.. bytes.Span];
 
-    public static Proto.Outcome Word(Outcome word) => (Proto.Outcome)(int)Known(word);
-    public static Outcome Word(Proto.Outcome word) => Known((Outcome)(int)word);
-    public static Proto.Trigger Word(Trigger word) => (Proto.Trigger)(int)Known(word);
-    public static Trigger Word(Proto.Trigger word) => Known((Trigger)(int)word);
-    public static Proto.JobChange Word(JobChange word) => (Proto.JobChange)(int)Known(word);
-    public static JobChange Word(Proto.JobChange word) => Known((JobChange)(int)word);
+    public static Proto.Outcome MapEnum(Outcome word) => (Proto.Outcome)(int)RequireDefined(word);
+    public static Outcome MapEnum(Proto.Outcome word) => RequireDefined((Outcome)(int)word);
+    public static Proto.Trigger MapEnum(Trigger word) => (Proto.Trigger)(int)RequireDefined(word);
+    public static Trigger MapEnum(Proto.Trigger word) => RequireDefined((Trigger)(int)word);
+    public static Proto.JobChange MapEnum(JobChange word) => (Proto.JobChange)(int)RequireDefined(word);
+    public static JobChange MapEnum(Proto.JobChange word) => RequireDefined((JobChange)(int)word);
 
-    public static AttemptState State(string word) => AttemptStates.Of(word) ?? throw Unknown("State of an attempt", word);
+    public static AttemptState ToAttemptState(string word) => AttemptStates.Parse(word) ?? throw UnknownKindError("State of an attempt", word);
 
     /// <summary>Rejects an undefined enum value. It comes from a newer version or from corruption, and guessing would be worse than failing.</summary>
-    public static T Known<T>(T word) where T : struct, Enum =>
-        Enum.IsDefined(word) ? word : throw new SerializationException($"{typeof(T).Name} {word:D} is not known to this version of Dcron.");
+    public static T RequireDefined<T>(T value) where T : struct, Enum =>
+        Enum.IsDefined(value) ? value : throw new SerializationException($"{typeof(T).Name} {value:D} is not known to this version of Dcron.");
 
-    public static SerializationException Unknown(string what, object kind) =>
+    public static SerializationException UnknownKindError(string what, object kind) =>
         new($"{what} of kind {kind} is not known to this version of Dcron.");
 
     /// <summary>Rejects a missing required message, which proto3 reads as null.</summary>

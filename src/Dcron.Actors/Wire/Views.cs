@@ -12,7 +12,7 @@ namespace Dcron.Actors.Wire;
 internal static partial class WireMapper
 {
     public static partial Candidates ToCore(this Proto.Candidates proto);
-    public static partial NoCandidate ToCore(this Proto.NoCandidate proto);
+    public static partial RejectedCandidate ToCore(this Proto.NoCandidate proto);
     public static partial Proto.ClusterView ToProto(this ClusterView model);
 
     [MapperIgnoreTarget(nameof(ClusterView.Stalls))]
@@ -29,12 +29,12 @@ internal static partial class WireMapper
             UpdatedAt = Millis(view.UpdatedAt),
             Pause = view.Pause?.ToProto(),
             CursorAt = Millis(view.Cursor),
-            Next = { view.Next.Write(Due) },
+            Next = { view.Next.Write(ToDueSeconds) },
             Open = { view.Open.Write(e => e.ToProto(job)) },
             Last = { view.Last.Write(o => o.ToProto(job)) },
             Tally = view.Counters.ToProto(),
-            NextExcluded = { view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = Due(e.Due), Reason = e.Reason }) },
-            Followers = { view.Followers.Write(f => f.Value) },
+            NextExcluded = { view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = ToDueSeconds(e.Due), Reason = e.Reason }) },
+            Followers = { view.Dependents.Write(f => f.Value) },
             Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
             Alerts = { view.Alerts.Write(ToProto) },
@@ -59,13 +59,13 @@ internal static partial class WireMapper
             Instant(view.UpdatedAt),
             view.Pause?.ToCore(),
             Instant(view.CursorAt),
-            view.Next.Read(DueTime),
+            view.Next.Read(ToDueTime),
             view.Open.Read(e => e.ToCore(job)),
             last)
         {
             Counters = view.Tally.ToCore(),
-            NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(DueTime(e.Due), e.Reason)),
-            Followers = view.Followers.Read(f => Job(f)),
+            NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(ToDueTime(e.Due), e.Reason)),
+            Dependents = view.Followers.Read(f => ToJobId(f)),
             Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
             Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause) { Reason = MissReasons.FromCode(alert.Reason) }),
@@ -88,7 +88,7 @@ internal static partial class WireMapper
         return new()
         {
             Id = view.Id.ToProto(within),
-            Trigger = Word(view.Trigger),
+            Trigger = MapEnum(view.Trigger),
             Revision = view.Revision,
             Attempts = { view.Attempts.Write(a => ToProto(a, job)) },
             Forced = view.Request.Forced,
@@ -101,10 +101,10 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.OpenExecutionView view, JobId within)
     {
         var id = view.Id.ToCore(within);
-        return new ExecutionView(id, Word(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id.Job)))
+        return new ExecutionView(id, MapEnum(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id.Job)))
         {
             Reason = view.KillReason,
-            Request = new RunRequest(view.Forced, OrNone(view.Overrides)) { By = view.By },
+            Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides)) { By = view.By },
         };
     }
 
@@ -117,11 +117,11 @@ internal static partial class WireMapper
     public static ExecutionView ToCore(this Proto.ExecutionView view)
     {
         var id = view.Id.ToCore();
-        return new ExecutionView(id, Word(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id)))
+        return new ExecutionView(id, MapEnum(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id)))
         {
-            Outcome = view.HasOutcome ? Word(view.Outcome) : null,
+            Outcome = view.HasOutcome ? MapEnum(view.Outcome) : null,
             Reason = view.Reason,
-            Request = new RunRequest(view.Forced, OrNone(view.Overrides)) { By = view.By, InPlaceOf = view.InPlaceOf?.Suffix },
+            Request = new RunRequest(view.Forced, ToCoreOrNone(view.Overrides)) { By = view.By, InPlaceOf = view.InPlaceOf?.Suffix },
         };
     }
 
@@ -129,7 +129,7 @@ internal static partial class WireMapper
     public static partial Proto.AccountingEntry ToProto(this AccountingEntry model);
 
     public static AccountingEntry ToCore(this Proto.AccountingEntry entry) => new(
-        DueTime(entry.Due),
+        ToDueTime(entry.Due),
         entry.Outcome,
         entry.Reason,
         entry.HasNode ? entry.Node : null,
@@ -163,7 +163,7 @@ internal static partial class WireMapper
         var proto = new Proto.OpenAttemptView
         {
             Id = view.Id.ToProto(job),
-            State = view.State.Word(),
+            State = view.State.ToWireName(),
             StartAt = Millis(view.StartAt ?? view.Id.Execution.Due),
             Result = view.Result?.ToProto(),
             Reason = view.Result is null ? view.Reason : "",
@@ -176,7 +176,7 @@ internal static partial class WireMapper
 
     private static AttemptView ToCore(Proto.OpenAttemptView view, JobId job) => new(
         view.Id.ToCore(job),
-        State(view.State),
+        ToAttemptState(view.State),
         Instant(view.StartAt),
         Instant(view.HasStartedAt, view.StartedAt),
         view.Result is null ? null : view.Result.ToCore())
@@ -192,13 +192,13 @@ internal static partial class WireMapper
         {
             Node = view.Id.Node,
             Number = view.Id.Number,
-            State = view.State.Word(),
+            State = view.State.ToWireName(),
             Reason = view.Reason,
             OutputCut = view.OutputCut,
         };
         if (view.StartAt is { } start) proto.StartAt = Millis(start);
         if (view.StartedAt is { } started) proto.StartedAt = Millis(started);
-        if (view.Result is { } result) (proto.Outcome, proto.FinishedAt) = (Word(result.Outcome), Millis(result.FinishedAt));
+        if (view.Result is { } result) (proto.Outcome, proto.FinishedAt) = (MapEnum(result.Outcome), Millis(result.FinishedAt));
         if (view.Result?.Usage is { } usage) proto.Usage = usage.ToProto();
         if (view.Result?.ExitCode is { } code) proto.ExitCode = code;
         if (view.Output is { } output) proto.Output = output;
@@ -210,12 +210,12 @@ internal static partial class WireMapper
     {
         var started = Instant(view.HasStartedAt, view.StartedAt);
         var result = view.HasOutcome
-            ? new AttemptResult(Word(view.Outcome), view.HasExitCode ? view.ExitCode : null, view.Reason, started, Instant(view.FinishedAt))
+            ? new AttemptResult(MapEnum(view.Outcome), view.HasExitCode ? view.ExitCode : null, view.Reason, started, Instant(view.FinishedAt))
             {
                 Usage = view.Usage?.ToCore(),
             }
             : null;
-        return new AttemptView(new AttemptId(execution, view.Node, view.Number), State(view.State), Instant(view.HasStartAt, view.StartAt), started, result)
+        return new AttemptView(new AttemptId(execution, view.Node, view.Number), ToAttemptState(view.State), Instant(view.HasStartAt, view.StartAt), started, result)
         {
             Reason = view.Reason,
             Output = view.HasOutput ? view.Output : null,

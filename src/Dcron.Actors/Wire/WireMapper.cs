@@ -23,25 +23,25 @@ internal static partial class WireMapper
 
     /// <param name="within">The job that the whole message is about; its name is not repeated.</param>
     public static Proto.ExecutionId ToProto(this ExecutionId id, JobId within) =>
-        new() { Job = id.Job == within ? "" : id.Job.Value, Due = Due(id.Due), Suffix = id.Suffix ?? "" };
+        new() { Job = id.Job == within ? "" : id.Job.Value, Due = ToDueSeconds(id.Due), Suffix = id.Suffix ?? "" };
 
     public static ExecutionId ToCore(this Proto.ExecutionId? id) => id.ToCore(default);
 
     public static ExecutionId ToCore(this Proto.ExecutionId? id, JobId within)
     {
         Require(id);
-        return new ExecutionId(Job(id.Job, within), DueTime(id.Due), id.Suffix);
+        return new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix);
     }
 
     // For nullable members, because Mapperly does not use a method that accepts null for them.
-    private static ExecutionId Present(Proto.ExecutionId id) => id.ToCore();
+    private static ExecutionId ToCoreNonNull(Proto.ExecutionId id) => id.ToCore();
 
     public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);
 
     public static Proto.AttemptId ToProto(this AttemptId id, JobId within) => new()
     {
         Job = id.Execution.Job == within ? "" : id.Execution.Job.Value,
-        Due = Due(id.Execution.Due),
+        Due = ToDueSeconds(id.Execution.Due),
         Suffix = id.Execution.Suffix ?? "",
         Node = id.Node,
         Number = id.Number,
@@ -52,7 +52,7 @@ internal static partial class WireMapper
     public static AttemptId ToCore(this Proto.AttemptId? id, JobId within)
     {
         Require(id);
-        return new AttemptId(new ExecutionId(Job(id.Job, within), DueTime(id.Due), id.Suffix), id.Node, id.Number);
+        return new AttemptId(new ExecutionId(ToJobId(id.Job, within), ToDueTime(id.Due), id.Suffix), id.Node, id.Number);
     }
 
     public static partial Proto.AttemptResult ToProto(this AttemptResult model);
@@ -61,7 +61,7 @@ internal static partial class WireMapper
     {
         Require(result);
         return new AttemptResult(
-            Word(result.Outcome),
+            MapEnum(result.Outcome),
             result.HasExitCode ? result.ExitCode : null,
             result.Reason,
             Instant(result.HasStartedAt, result.StartedAt),
@@ -82,8 +82,8 @@ internal static partial class WireMapper
     }
 
     [UserMapping(Default = false)]
-    private static long Seconds(DateTimeOffset due) => Due(due);
+    private static long Seconds(DateTimeOffset due) => ToDueSeconds(due);
 
     [UserMapping(Default = false)]
-    private static DateTimeOffset FromSeconds(long seconds) => DueTime(seconds);
+    private static DateTimeOffset FromSeconds(long seconds) => ToDueTime(seconds);
 }

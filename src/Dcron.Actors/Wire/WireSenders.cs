@@ -22,15 +22,15 @@ namespace Dcron.Actors.Wire;
 /// <summary>The certificate role required to send each type of <see cref="WireTable"/>. A base type covers its subtypes, except those listed as scheduler-only. A scheduler node may send every type, because it forwards other nodes' requests.</summary>
 internal static class WireSenders
 {
-    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport), typeof(MemberReloaded)];
+    private static readonly Type[] AnyNodeTypes = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport), typeof(MemberReloaded)];
 
-    private static readonly Type[] OfExecutors =
+    private static readonly Type[] ExecutorTypes =
     [
         typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
         typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkShutdown), typeof(CrontabReport),
     ];
 
-    private static readonly Type[] OfApiNodes =
+    private static readonly Type[] ApiNodeTypes =
     [
         typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
         typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
@@ -42,7 +42,7 @@ internal static class WireSenders
         typeof(ChangeQuestion), typeof(ReadSummary), typeof(DeleteOutput),
     ];
 
-    private static readonly Type[] OfSchedulersAlone =
+    private static readonly Type[] SchedulerOnlyTypes =
     [
         // Orders and updates.
         typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsUpdate),
@@ -76,9 +76,9 @@ internal static class WireSenders
 
     private static string[] RolesOf(Type type)
     {
-        if (OfSchedulersAlone.Any(type.IsAssignableTo)) return [NodeRoles.Scheduler];
-        if (OfApiNodes.Any(type.IsAssignableTo)) return [NodeRoles.Api];
-        if (OfExecutors.Any(type.IsAssignableTo)) return [NodeRoles.Executor];
-        return OfEveryNode.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
+        if (SchedulerOnlyTypes.Any(type.IsAssignableTo)) return [NodeRoles.Scheduler];
+        if (ApiNodeTypes.Any(type.IsAssignableTo)) return [NodeRoles.Api];
+        if (ExecutorTypes.Any(type.IsAssignableTo)) return [NodeRoles.Executor];
+        return AnyNodeTypes.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
     }
 }

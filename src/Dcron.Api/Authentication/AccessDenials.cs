@@ -7,7 +7,7 @@ namespace Dcron.Api.Authentication;
 internal static class AccessDenials
 {
     /// <summary>Also sets the response headers that belong to a denial.</summary>
-    public static ApiProblem Answer(this RefusalException refusal, HttpResponse response)
+    public static ApiProblem ToProblem(this RefusalException refusal, HttpResponse response)
     {
         // Never offer Basic: a browser would prompt for the token, and then send it with any request that a page triggers.
         if (refusal.Kind == ProblemKind.Unauthenticated) response.Headers.WWWAuthenticate = "Bearer realm=\"dcron\"";

@@ -6,7 +6,7 @@ namespace Dcron.Api.Authentication;
 /// <summary>Counts failed authentication attempts per IP address. Counting per name would let anyone lock out any user.</summary>
 public sealed class FailedAttempts(TimeProvider clock)
 {
-    public const int Most = 10;
+    public const int MaxFailures = 10;
 
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(1);
 
@@ -17,11 +17,11 @@ public sealed class FailedAttempts(TimeProvider clock)
     private readonly Dictionary<IPAddress, int> counts = [];
     private readonly Queue<(IPAddress Address, long Since)> oldest = [];
 
-    public void Note(HttpContext http)
+    public void RecordFailure(HttpContext http)
     {
         lock (gate)
         {
-            var address = CountedAs(http);
+            var address = GetCounterKey(http);
             if (counts.TryAdd(address, 1)) oldest.Enqueue((address, clock.GetTimestamp()));
             else counts[address]++;
         }
@@ -29,10 +29,10 @@ public sealed class FailedAttempts(TimeProvider clock)
 
     public bool IsBlocked(HttpContext http)
     {
-        lock (gate) return counts.GetValueOrDefault(CountedAs(http)) >= Most;
+        lock (gate) return counts.GetValueOrDefault(GetCounterKey(http)) >= MaxFailures;
     }
 
-    private IPAddress CountedAs(HttpContext http)
+    private IPAddress GetCounterKey(HttpContext http)
     {
         while (oldest.TryPeek(out var first) && clock.GetElapsedTime(first.Since) >= Window) counts.Remove(oldest.Dequeue().Address);
         var address = RequestAuthentication.AddressOf(http);

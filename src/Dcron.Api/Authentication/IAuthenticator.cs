@@ -5,7 +5,7 @@ namespace Dcron.Api.Authentication;
 /// <summary>The result of checking a request's credentials: a caller, or the reason for rejection.</summary>
 public sealed record AuthenticationResult(Caller? Caller, string? Refusal)
 {
-    public static AuthenticationResult Of(Caller caller) => new(caller, null);
+    public static AuthenticationResult Success(Caller caller) => new(caller, null);
 
     public static AuthenticationResult Refused(string why) => new(null, why);
 }

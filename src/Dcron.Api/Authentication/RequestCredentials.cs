@@ -10,15 +10,15 @@ internal static class RequestCredentials
     public const string DkronHeader = "X-Dkron-Token";
 
     /// <summary>Null if no header has one. A Dcron token takes precedence, because the other header may be meant for a proxy.</summary>
-    public static string? Of(HttpRequest request)
+    public static string? FromHeaders(HttpRequest request)
     {
-        string?[] shown = [InAuthorization(request.Headers.Authorization.ToString()), request.Headers[DkronHeader].ToString().Trim()];
+        string?[] shown = [ParseAuthorizationHeader(request.Headers.Authorization.ToString()), request.Headers[DkronHeader].ToString().Trim()];
         return Array.Find(shown, IsToken) ?? Array.Find(shown, text => !string.IsNullOrEmpty(text));
     }
 
     public static bool IsToken(string? text) => text?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
 
-    private static string? InAuthorization(string header)
+    private static string? ParseAuthorizationHeader(string header)
     {
         if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, var value]) return null;
         if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return value;

@@ -11,21 +11,21 @@ namespace Dcron.Api.Authentication;
 internal static class RouteGuard
 {
     /// <exception cref="RefusalException">Access is denied. Each API formats the error in its own way.</exception>
-    public static async Task AdmitAsync(HttpContext http, RequestDelegate next)
+    public static async Task AuthorizeAsync(HttpContext http, RequestDelegate next)
     {
         // A request without a route is harmless: it gets 404 or 405.
-        if (http.GetEndpoint() is not RouteEndpoint route || route.Metadata.GetMetadata<IAdmission>() is { Right: null })
+        if (http.GetEndpoint() is not RouteEndpoint route || route.Metadata.GetMetadata<IAccessRequirement>() is { Right: null })
         {
             await next(http);
             return;
         }
 
         var services = http.RequestServices;
-        var proof = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
+        var authentication = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
         if (!HttpMethods.IsGet(http.Request.Method))
         {
             // A console keeps its connection for many unrelated commands.
-            var isConsole = services.GetRequiredService<CallerContext>().Door == "ops";
+            var isConsole = services.GetRequiredService<CallerContext>().Interface == "ops";
             services.GetRequiredService<ChangeRecorder>().GroupBy(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
         }
 
@@ -36,28 +36,28 @@ internal static class RouteGuard
         }
 
         var access = services.GetRequiredService<CallerContext>();
-        var asked = new Change("request", $"{http.Request.Method} {Excerpt.Within(http.Request.Path.ToUriComponent(), 200)}");
-        if (proof?.Caller is null)
+        var asked = new Change("request", $"{http.Request.Method} {Excerpt.Truncate(http.Request.Path.ToUriComponent(), 200)}");
+        if (authentication?.Caller is null)
         {
             if (services.GetServices<IAuthenticator>().Any(way => way.Challenge(http))) return;
-            throw RefuseStranger(http, access, asked, proof?.Refusal);
+            throw RefuseUnauthenticated(http, access, asked, authentication?.Refusal);
         }
 
-        var right = route.Metadata.GetMetadata<IAdmission>()?.Right ?? throw access.Refuse(asked, "Access denied: this route declares no permission.");
+        var right = route.Metadata.GetMetadata<IAccessRequirement>()?.Right ?? throw access.RecordDenial(asked, "Access denied: this route declares no permission.");
         access.Demand(right, asked);
         // Routes without rate limiting are streams. Abort them when access ends, so that the client does not mistake that for the end of the data.
-        await using var cut = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.Ended.Register(http.Abort);
+        await using var abortOnAccessEnd = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.CredentialsExpired.Register(http.Abort);
         await next(http);
     }
 
-    private static RefusalException RefuseStranger(HttpContext http, CallerContext access, Change asked, string? refusal)
+    private static RefusalException RefuseUnauthenticated(HttpContext http, CallerContext access, Change asked, string? refusal)
     {
-        if (refusal is null) return access.Refuse(asked, CallerContext.NoCaller, ProblemKind.Unauthenticated);
+        if (refusal is null) return access.RecordDenial(asked, CallerContext.UnauthenticatedMessage, ProblemKind.Unauthenticated);
         var failed = http.RequestServices.GetRequiredService<FailedAttempts>();
         if (failed.IsBlocked(http))
-            return access.Refuse(asked, $"Too many failed authentication attempts from this address ({FailedAttempts.Most} in one minute). {refusal}",
+            return access.RecordDenial(asked, $"Too many failed authentication attempts from this address ({FailedAttempts.MaxFailures} in one minute). {refusal}",
                 ProblemKind.TooManyAttempts);
-        failed.Note(http);
-        return access.Refuse(asked, refusal, ProblemKind.Unauthenticated);
+        failed.RecordFailure(http);
+        return access.RecordDenial(asked, refusal, ProblemKind.Unauthenticated);
     }
 }

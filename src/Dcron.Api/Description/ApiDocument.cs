@@ -31,7 +31,7 @@ internal static class ApiDocument
             // A GET route that also accepts HEAD is documented once.
             var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
             if (!paths.ContainsKey(path)) paths[path] = new JsonObject();
-            paths[path]![method.ToLowerInvariant()] = Operation(path, method, description, endpoint.Metadata.GetMetadata<IAdmission>()?.Right);
+            paths[path]![method.ToLowerInvariant()] = BuildOperation(path, method, description, endpoint.Metadata.GetMetadata<IAccessRequirement>()?.Right);
         }
 
         var problems = ProblemKind.All.Select(kind => $"| `{kind.Type}` | {kind.Status} | {kind.Meaning} |");
@@ -42,7 +42,7 @@ internal static class ApiDocument
             {
                 ["title"] = "Dcron",
                 ["version"] = typeof(ApiDocument).Assembly.GetName().Version!.ToString(fieldCount: 3),
-                ["description"] = $"{Flow(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
+                ["description"] = $"{UnwrapLines(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
@@ -57,39 +57,39 @@ internal static class ApiDocument
         return JsonSerializer.SerializeToUtf8Bytes(document, new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
     }
 
-    private static JsonObject Operation(string path, string method, EndpointDescription description, Right? right)
+    private static JsonObject BuildOperation(string path, string method, EndpointDescription description, Right? right)
     {
         var operation = new JsonObject
         {
             ["operationId"] = description.Id,
-            ["summary"] = Words(description.Id),
-            ["description"] = Flow(description.Text) + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].Least}." : ""),
+            ["summary"] = ToSentenceCase(description.Id),
+            ["description"] = UnwrapLines(description.Text) + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].RequiredRoleText}." : ""),
             ["security"] = right is null ? new JsonArray() : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
             // The noun that the path begins with.
-            ["tags"] = new JsonArray(Words(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),
+            ["tags"] = new JsonArray(ToSentenceCase(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),
         };
-        if (Parameter.Of(path).Concat(description.Parameters).Select(Write).ToArray() is { Length: > 0 } parameters) operation["parameters"] = new JsonArray(parameters);
-        if (description.Bodies.Count > 0) operation["requestBody"] = new JsonObject { ["required"] = description.NeedsBody, ["content"] = Bodies(description.Bodies) };
-        operation["responses"] = Responses(path, method, description);
+        if (Parameter.FromPath(path).Concat(description.Parameters).Select(Write).ToArray() is { Length: > 0 } parameters) operation["parameters"] = new JsonArray(parameters);
+        if (description.Bodies.Count > 0) operation["requestBody"] = new JsonObject { ["required"] = description.NeedsBody, ["content"] = BuildRequestBodies(description.Bodies) };
+        operation["responses"] = BuildResponses(path, method, description);
         return operation;
     }
 
     private static JsonNode Write(Parameter parameter)
     {
-        var written = new JsonObject { ["name"] = parameter.Name, ["in"] = parameter.In, ["description"] = parameter.Text };
+        var written = new JsonObject { ["name"] = parameter.Name, ["in"] = parameter.In, ["description"] = parameter.Description };
         if (parameter.Required) written["required"] = true;
         written["schema"] = JsonNode.Parse(parameter.Schema);
         if (parameter.Example is { } example) written["example"] = written["schema"]!["type"]!.GetValue<string>() == "string" ? example : JsonNode.Parse(example);
         return written;
     }
 
-    private static JsonObject Bodies(IEnumerable<Content> bodies)
+    private static JsonObject BuildRequestBodies(IEnumerable<Content> bodies)
     {
         var content = new JsonObject();
         foreach (var body in bodies)
         {
             // Request bodies are validated strictly, whereas responses may gain fields.
-            var schema = ApiSchemas.Refer(body.Schema);
+            var schema = ApiSchemas.ReferenceTo(body.Schema);
             schema["unevaluatedProperties"] = false;
             var examples = new JsonObject();
             foreach (var (i, example) in ApiSchemas.ExamplesOf(body.Schema).Index())
@@ -100,20 +100,20 @@ internal static class ApiDocument
         return content;
     }
 
-    private static JsonObject Responses(string path, string method, EndpointDescription description)
+    private static JsonObject BuildResponses(string path, string method, EndpointDescription description)
     {
         var responses = new JsonObject();
         foreach (var (status, when, answer) in description.Successes)
         {
             var example = ApiSchemas.ExamplesOf(answer.Schema).FirstOrDefault();
-            var content = new JsonObject { ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.Refer(answer.Schema) };
+            var content = new JsonObject { ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.ReferenceTo(answer.Schema) };
             if (example is not null) content["example"] = answer.Many ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null } : example;
             // One status may have several content types.
             if (responses[status.ToString()] is { } before) before["content"]![answer.Type] = content;
             else responses[status.ToString()] = new JsonObject { ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status), ["content"] = new JsonObject { [answer.Type] = content } };
         }
 
-        foreach (var (status, when) in description.Silences) responses[status.ToString()] = new JsonObject { ["description"] = when };
+        foreach (var (status, when) in description.EmptyResponses) responses[status.ToString()] = new JsonObject { ["description"] = when };
 
         foreach (var problems in ProblemsOf(path, method, description).GroupBy(kind => kind.Status).OrderBy(group => group.Key))
         {
@@ -124,7 +124,7 @@ internal static class ApiDocument
                 {
                     [ProblemType] = new JsonObject
                     {
-                        ["schema"] = ApiSchemas.Refer("Problem"),
+                        ["schema"] = ApiSchemas.ReferenceTo("Problem"),
                         ["examples"] = new JsonObject(problems.Select(kind => KeyValuePair.Create(kind.Name, (JsonNode?)new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name }))),
                     },
                 },
@@ -163,9 +163,9 @@ internal static class ApiDocument
     })));
 
     /// <summary>Joins the lines of each paragraph. Blank lines separate paragraphs.</summary>
-    private static string Flow(string text) =>
+    private static string UnwrapLines(string text) =>
         string.Join("\n\n", text.ReplaceLineEndings("\n").Split("\n\n").Select(paragraph => paragraph.Replace('\n', ' ')));
 
     /// <summary>Converts <c>runJob</c> to <c>Run job</c>.</summary>
-    private static string Words(string id) => char.ToUpperInvariant(id[0]) + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
+    private static string ToSentenceCase(string id) => char.ToUpperInvariant(id[0]) + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
 }

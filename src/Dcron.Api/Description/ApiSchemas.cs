@@ -9,12 +9,12 @@ internal static class ApiSchemas
 
     public static readonly JsonObject All = Read();
 
-    public static JsonObject Refer(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
+    public static JsonObject ReferenceTo(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
 
     public static JsonObject ListOf(string schema) => new()
     {
         ["type"] = "object",
-        ["properties"] = new JsonObject { ["items"] = new JsonObject { ["type"] = "array", ["items"] = Refer(schema) }, ["next"] = Refer("Next") },
+        ["properties"] = new JsonObject { ["items"] = new JsonObject { ["type"] = "array", ["items"] = ReferenceTo(schema) }, ["next"] = ReferenceTo("Next") },
         ["required"] = new JsonArray("items", "next"),
     };
 

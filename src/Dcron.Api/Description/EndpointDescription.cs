@@ -17,53 +17,53 @@ internal sealed record EndpointDescription(string Id, string Text)
 
     public List<(int Status, string? When, Content Content)> Successes { get; } = [];
 
-    public List<(int Status, string When)> Silences { get; } = [];
+    public List<(int Status, string When)> EmptyResponses { get; } = [];
 
     public List<ProblemKind> Problems { get; } = [];
 
-    public EndpointDescription Takes(params Parameter[] parameters)
+    public EndpointDescription WithParameters(params Parameter[] parameters)
     {
         Parameters.AddRange(parameters);
         return this;
     }
 
     /// <param name="schema">The name of a schema in the <c>Schemas</c> directory, which also provides the body's examples.</param>
-    public EndpointDescription Body(string schema, string type = JsonAnswer.ContentType, bool many = false)
+    public EndpointDescription WithBody(string schema, string type = JsonReply.ContentType, bool many = false)
     {
         Bodies.Add(new Content(type, schema, many));
         NeedsBody = true;
         return this;
     }
 
-    public EndpointDescription MayHaveBody(string schema)
+    public EndpointDescription WithOptionalBody(string schema)
     {
-        Bodies.Add(new Content(JsonAnswer.ContentType, schema));
+        Bodies.Add(new Content(JsonReply.ContentType, schema));
         return this;
     }
 
     /// <param name="when">The description of the status. If null, the standard reason phrase is used.</param>
-    public EndpointDescription Answers(int status, string schema, string? when = null, string type = JsonAnswer.ContentType)
+    public EndpointDescription Returns(int status, string schema, string? when = null, string type = JsonReply.ContentType)
     {
         Successes.Add((status, when, new Content(type, schema)));
         return this;
     }
 
-    public EndpointDescription AnswersNothing(int status, string when)
+    public EndpointDescription ReturnsNoBody(int status, string when)
     {
-        Silences.Add((status, when));
+        EmptyResponses.Add((status, when));
         return this;
     }
 
     /// <summary>Declares a response of the form <c>{"items": [...], "next": ...}</c>.</summary>
     /// <param name="schema">The schema of one item.</param>
-    public EndpointDescription AnswersList(string schema)
+    public EndpointDescription ReturnsList(string schema)
     {
-        Successes.Add((StatusCodes.Status200OK, null, new Content(JsonAnswer.ContentType, schema, Many: true)));
+        Successes.Add((StatusCodes.Status200OK, null, new Content(JsonReply.ContentType, schema, Many: true)));
         return this;
     }
 
     /// <summary>Declares problems in addition to those that every endpoint may return.</summary>
-    public EndpointDescription Refuses(params ProblemKind[] problems)
+    public EndpointDescription ReturnsProblems(params ProblemKind[] problems)
     {
         Problems.AddRange(problems);
         return this;

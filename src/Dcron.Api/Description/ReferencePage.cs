@@ -7,7 +7,7 @@ namespace Dcron.Api.Description;
 /// <summary>Serves the API reference page at <c>/docs</c>. All assets come from this node, because many have no internet access.</summary>
 internal static class ReferencePage
 {
-    public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().Open();
+    public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().WithoutAuthentication();
 
     private static void Configure(ScalarOptions page, HttpContext http)
     {

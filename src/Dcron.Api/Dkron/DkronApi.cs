@@ -25,7 +25,7 @@ public static class DkronApi
     {
         var guard = new DkronGuard(app.Services.GetRequiredService<ApiSettings>(), app.Services.GetRequiredService<DkronSettings>());
         var errors = new DkronErrors(app.Services.GetRequiredService<ILogger<DkronErrors>>());
-        app.MapWhen(http => IsDkrons(http.Request), branch =>
+        app.MapWhen(http => IsDkronRequest(http.Request), branch =>
         {
             // Discard any endpoint that the main pipeline matched, such as its fallback page.
             branch.Use((http, next) =>
@@ -34,28 +34,28 @@ public static class DkronApi
                 http.Request.RouteValues.Clear();
                 return next(http);
             });
-            branch.Use(errors.AnswerAsync);
-            branch.Use(guard.AdmitAsync);
+            branch.Use(errors.InvokeAsync);
+            branch.Use(guard.InvokeAsync);
             branch.UseRouting();
-            branch.UseClientLimit(DkronWording.Released);
-            branch.Use(RouteGuard.AdmitAsync);
-            branch.Use(NameNode);
+            branch.UseClientLimit(DkronWording.ToReleasedWording);
+            branch.Use(RouteGuard.AuthorizeAsync);
+            branch.Use(AddNodeNameHeader);
             branch.UseEndpoints(Map);
         });
         return app;
     }
 
-    private static bool IsDkrons(HttpRequest request) =>
+    private static bool IsDkronRequest(HttpRequest request) =>
         request.Path.StartsWithSegments("/v1", StringComparison.Ordinal)
         || (HttpMethods.IsGet(request.Method) && (request.Path.Value is "/health" or "/health/" or "/debug/vars" || request.Path.StartsWithSegments("/ui", StringComparison.Ordinal)));
 
     private static void Map(IEndpointRouteBuilder app)
     {
         // These routes are excluded from the native OpenAPI document.
-        app.MapGet("/health", HealthAsync).ExcludeFromDescription().Open();
-        app.MapGet("/debug/vars", VariablesAsync).ExcludeFromDescription().Needs(Right.See);
+        app.MapGet("/health", HealthAsync).ExcludeFromDescription().WithoutAuthentication();
+        app.MapGet("/debug/vars", GetDebugVarsAsync).ExcludeFromDescription().Needs(Right.See);
         // Redirects bookmarks of Dkron's web UI.
-        app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().Open();
+        app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().WithoutAuthentication();
         var v1 = app.MapGroup("/v1").ExcludeFromDescription();
         DkronMembersApi.Map(v1);
         DkronJobsApi.Map(v1);
@@ -63,7 +63,7 @@ public static class DkronApi
         DkronSubmissions.Map(v1);
     }
 
-    private static Task NameNode(HttpContext http, RequestDelegate next)
+    private static Task AddNodeNameHeader(HttpContext http, RequestDelegate next)
     {
         if (http.GetEndpoint() is not null && !http.Request.Path.StartsWithSegments("/health", StringComparison.Ordinal))
             http.Response.Headers["X-Whom"] = http.RequestServices.GetRequiredService<DkronSettings>().NodeName;
@@ -97,12 +97,12 @@ public static class DkronApi
         }
     }
 
-    private static async Task<IResult> VariablesAsync(HttpContext http, DkronJobs jobs, DkronSettings settings, IDcronClient client)
+    private static async Task<IResult> GetDebugVarsAsync(HttpContext http, DkronJobs jobs, DkronSettings settings, IDcronClient client)
     {
-        var (entries, schedules) = (0, false);
+        var (entries, isActiveScheduler) = (0, false);
         try
         {
-            schedules = (await client.ShowClusterAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;
+            isActiveScheduler = (await client.ShowClusterAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;
             entries = (await jobs.ListViewsAsync(http.RequestAborted)).Count(view => view.Pause is null);
         }
         catch (SchedulerUnavailableException)
@@ -123,7 +123,7 @@ public static class DkronApi
             json.WriteEndObject();
             json.WriteString("node"u8, settings.NodeName);
             json.WriteNumber("cron_entries"u8, entries);
-            json.WriteNumber("scheduler_started"u8, schedules ? 1 : 0);
+            json.WriteNumber("scheduler_started"u8, isActiveScheduler ? 1 : 0);
             json.WriteEndObject();
         });
     }

@@ -8,13 +8,13 @@ namespace Dcron.Api.Dkron;
 /// <summary>Reports errors and unknown routes as Dkron does: with plain text or an empty body.</summary>
 internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
 {
-    public async Task AnswerAsync(HttpContext http, RequestDelegate next)
+    public async Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         http.Response.Headers.XContentTypeOptions = "nosniff";
         try
         {
             await next(http);
-            if (!http.Response.HasStarted && FoundNoRoute(http))
+            if (!http.Response.HasStarted && IsUnknownRoute(http))
             {
                 http.Response.Headers.Remove("Allow");
                 http.Response.Headers.Remove("X-Whom");
@@ -32,21 +32,21 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         }
         catch (Exception e)
         {
-            await Of(e, http).ExecuteAsync(http);
+            await ToReply(e, http).ExecuteAsync(http);
         }
     }
 
     // Dkron's router never returns 405.
-    private static bool FoundNoRoute(HttpContext http) =>
+    private static bool IsUnknownRoute(HttpContext http) =>
         http.Response.StatusCode == StatusCodes.Status405MethodNotAllowed
         || (http.Response.StatusCode == StatusCodes.Status404NotFound && http.GetEndpoint() is null);
 
-    private DkronReply Of(Exception e, HttpContext http)
+    private DkronReply ToReply(Exception e, HttpContext http)
     {
         switch (e)
         {
             case RefusalException refusal:
-                return DkronReply.Text(refusal.Answer(http.Response).Kind.Status, refusal.Message);
+                return DkronReply.Text(refusal.ToProblem(http.Response).Kind.Status, refusal.Message);
             case SchedulerUnavailableException unavailable:
                 return DkronReply.Unavailable(e.Message, unavailable.IsSafeToRetry);
             case OperationCanceledException:

@@ -14,12 +14,12 @@ namespace Dcron.Api.Dkron;
 internal static class DkronExecutionsApi
 {
     /// <summary>Dkron keeps 100 executions per job, regardless of the number of nodes.</summary>
-    private const int MaxFirings = 100;
+    private const int MaxListedExecutions = 100;
 
     // Limits how far the history is searched for a single execution.
     private const int MaxPages = 100;
 
-    private const int ReadsAtOnce = 8;
+    private const int MaxParallelReads = 8;
 
     /// <summary>Bytes of output per execution in <c>/busy</c>. Like Dkron, it shows the most recent output.</summary>
     private const int MaxBusyOutput = 4096;
@@ -36,9 +36,9 @@ internal static class DkronExecutionsApi
         v1.MapDelete("/jobs/{job}/executions", DeleteAsync).Needs(Right.Edit);
         v1.MapGet("/jobs/{job}/executions/{id}", ShowAsync).Needs(Right.See);
         // Clients generated from an old OpenAPI document use POST.
-        v1.MapMethods("/busy", GetOrPost, BusyAsync).Needs(Right.See);
+        v1.MapMethods("/busy", GetOrPost, ListRunningAsync).Needs(Right.See);
         // Used by the chart in Dkron's web UI since 4.1.
-        v1.MapGet("/stats", StatsAsync).Needs(Right.See);
+        v1.MapGet("/stats", GetStatsAsync).Needs(Right.See);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, string job, DkronJobs jobs, DkronLiveOutput live, IDcronClient client)
@@ -46,9 +46,9 @@ internal static class DkronExecutionsApi
         if (await jobs.FindViewAsync(job, http.RequestAborted) is not { } view) return DkronReply.Empty(StatusCodes.Status404NotFound);
         var query = http.Request.Query;
         int? limit = int.TryParse(query["output_size_limit"], NumberStyles.None, CultureInfo.InvariantCulture, out var bytes) ? bytes : null;
-        var firings = await NewestAsync(view.Definition.Name, client, http.RequestAborted);
-        var executions = Sort(limit == 0 ? [.. firings.SelectMany(All).Select(execution => execution.CutTo(limit))] : await WithOutputAsync(firings, limit, client, http.RequestAborted), query);
-        if (limit != 0) executions = await live.AddAsync(executions, limit, http.RequestAborted);
+        var newest = await ListNewestAsync(view.Definition.Name, client, http.RequestAborted);
+        var executions = Sort(limit == 0 ? [.. newest.SelectMany(ToDkronExecutions).Select(execution => execution.TruncateOutput(limit))] : await LoadOutputAsync(newest, limit, client, http.RequestAborted), query);
+        if (limit != 0) executions = await live.AddOutputAsync(executions, limit, http.RequestAborted);
         var zone = view.Definition.Schedule.TimeZone is { } id ? TimeZones.Find(id) : null;
         return DkronReply.List(executions, (json, execution) => execution.Write(json, zone, inList: true));
     }
@@ -56,9 +56,9 @@ internal static class DkronExecutionsApi
     private static async Task<IResult> ShowAsync(HttpContext http, string job, string id, DkronLiveOutput live, IDcronClient client)
     {
         if (JobId.TryOf(job, out var name) && await FindAsync(name, id, client, http.RequestAborted) is { } found
-            && await client.FindExecutionAsync(found, http.RequestAborted) is { } view && All(view).FirstOrDefault(e => e.Id == id) is { } execution)
+            && await client.FindExecutionAsync(found, http.RequestAborted) is { } view && ToDkronExecutions(view).FirstOrDefault(e => e.Id == id) is { } execution)
         {
-            var shown = await live.AddAsync([execution], limit: null, http.RequestAborted);
+            var shown = await live.AddOutputAsync([execution], limit: null, http.RequestAborted);
             return DkronReply.Json(StatusCodes.Status200OK, json => shown[0].Write(json, zone: null, inList: false));
         }
 
@@ -69,15 +69,15 @@ internal static class DkronExecutionsApi
         ? DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, left))
         : DkronReply.Empty(StatusCodes.Status404NotFound);
 
-    private static async Task<IResult> BusyAsync(HttpContext http, DkronJobs jobs, DkronLiveOutput live)
+    private static async Task<IResult> ListRunningAsync(HttpContext http, DkronJobs jobs, DkronLiveOutput live)
     {
         var attempts = (await jobs.ListOpenAsync(http.RequestAborted)).SelectMany(open => open.Attempts).Where(attempt => attempt.State == AttemptState.Running);
         var running = attempts.Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started).ToList();
-        var shown = await live.AddAsync(running, MaxBusyOutput, http.RequestAborted);
+        var shown = await live.AddOutputAsync(running, MaxBusyOutput, http.RequestAborted);
         return DkronReply.List(shown, (json, execution) => execution.Write(json, zone: null, inList: false));
     }
 
-    private static async Task<IResult> StatsAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> GetStatsAsync(HttpContext http, IDcronClient client, TimeProvider clock)
     {
         var days = int.TryParse(http.Request.Query["days"], NumberStyles.None, CultureInfo.InvariantCulture, out var asked) && asked > 0 ? Math.Min(asked, MaxDays) : 30;
         var tomorrow = new DateTimeOffset(clock.GetUtcNow().UtcDateTime.Date.AddDays(1), TimeSpan.Zero);
@@ -102,17 +102,17 @@ internal static class DkronExecutionsApi
         static int Count(ChartStep day, Outcome outcome) => day.Outcomes.GetValueOrDefault(outcome);
     }
 
-    private static IEnumerable<DkronExecution> All(ExecutionView view) => view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
+    private static IEnumerable<DkronExecution> ToDkronExecutions(ExecutionView view) => view.Attempts.Select(DkronExecution.From).OfType<DkronExecution>();
 
     // Skips armed executions, which are listed first but have no Dkron equivalent until they start.
-    private static async Task<List<ExecutionView>> NewestAsync(JobId job, IDcronClient client, CancellationToken cancel)
+    private static async Task<List<ExecutionView>> ListNewestAsync(JobId job, IDcronClient client, CancellationToken cancel)
     {
         var newest = new List<ExecutionView>();
         string? cursor = null;
-        for (var pages = 0; pages < MaxPages && newest.Count < MaxFirings; pages++)
+        for (var pages = 0; pages < MaxPages && newest.Count < MaxListedExecutions; pages++)
         {
-            var page = await client.ListExecutionsAsync(job, cursor, MaxFirings, cancel);
-            newest.AddRange(page.Items.Where(view => All(view).Any()).Take(MaxFirings - newest.Count));
+            var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
+            newest.AddRange(page.Items.Where(view => ToDkronExecutions(view).Any()).Take(MaxListedExecutions - newest.Count));
             if (page.Next is null) break;
             cursor = page.Next;
         }
@@ -121,11 +121,11 @@ internal static class DkronExecutionsApi
     }
 
     // Lists omit output. Each output is truncated as it is read, because together they may not fit in memory.
-    private static async Task<List<DkronExecution>> WithOutputAsync(List<ExecutionView> firings, int? limit, IDcronClient client, CancellationToken cancel)
+    private static async Task<List<DkronExecution>> LoadOutputAsync(List<ExecutionView> firings, int? limit, IDcronClient client, CancellationToken cancel)
     {
         var read = new DkronExecution[firings.Count][];
-        await Parallel.ForAsync(0, firings.Count, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancel }, async (i, stop) =>
-            read[i] = [.. All(await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i]).Select(execution => execution.CutTo(limit))]);
+        await Parallel.ForAsync(0, firings.Count, new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel }, async (i, stop) =>
+            read[i] = [.. ToDkronExecutions(await client.FindExecutionAsync(firings[i].Id, stop) ?? firings[i]).Select(execution => execution.TruncateOutput(limit))]);
         return [.. read.SelectMany(executions => executions)];
     }
 
@@ -134,9 +134,9 @@ internal static class DkronExecutionsApi
         string? cursor = null;
         for (var pages = 0; pages < MaxPages; pages++)
         {
-            var page = await client.ListExecutionsAsync(job, cursor, MaxFirings, cancel);
+            var page = await client.ListExecutionsAsync(job, cursor, MaxListedExecutions, cancel);
             foreach (var view in page.Items)
-                if (All(view).Any(execution => execution.Id == id)) return view.Id;
+                if (ToDkronExecutions(view).Any(execution => execution.Id == id)) return view.Id;
 
             if (page.Next is null) return null;
             cursor = page.Next;

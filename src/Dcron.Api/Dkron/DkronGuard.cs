@@ -8,15 +8,15 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
 {
     private readonly BrowserGuard hosts = new(api);
 
-    public Task AdmitAsync(HttpContext http, RequestDelegate next)
+    public Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         var (request, response) = (http.Request, http.Response);
-        if (hosts.RefuseHost(request.Host) is { } foreign) return DkronReply.Text(StatusCodes.Status403Forbidden, foreign.Detail).ExecuteAsync(http);
+        if (hosts.ValidateHost(request.Host) is { } foreign) return DkronReply.Text(StatusCodes.Status403Forbidden, foreign.Detail).ExecuteAsync(http);
 
         var origins = request.Headers.Origin;
         if (origins.Count == 0) return next(http);
         foreach (var origin in origins)
-            if (!Admits(origin ?? "", request.Host)) return Refuse(http, origin ?? "");
+            if (!IsAllowedOrigin(origin ?? "", request.Host)) return RejectOriginAsync(http, origin ?? "");
 
         response.Headers.AccessControlAllowOrigin = "*";
         response.Headers.AccessControlExposeHeaders = "*";
@@ -29,15 +29,15 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
         return DkronReply.Empty(StatusCodes.Status204NoContent).ExecuteAsync(http);
     }
 
-    private static Task Refuse(HttpContext http, string origin) => DkronReply.Text(
+    private static Task RejectOriginAsync(HttpContext http, string origin) => DkronReply.Text(
         StatusCodes.Status403Forbidden,
-        $"The request was made by a page of '{Excerpt.Of(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1.")
+        $"The request was made by a page of '{Excerpt.Shorten(origin)}', not of this node. Name that origin in dcron.http.origins to let its pages call /v1.")
             .ExecuteAsync(http);
 
-    private bool Admits(string origin, HostString host)
+    private bool IsAllowedOrigin(string origin, HostString host)
     {
         if (settings.Origins.Contains("*") || settings.Origins.Contains(origin, StringComparer.OrdinalIgnoreCase)) return true;
-        if (BrowserGuard.SameHost(origin, host) || hosts.IsPublic(origin)) return true;
+        if (BrowserGuard.IsSameHost(origin, host) || hosts.IsPublicOrigin(origin)) return true;
         if (!IsLoopback(host.Host)) return false;
         return Uri.TryCreate(origin, UriKind.Absolute, out var page) && page.Scheme is "http" or "https" && IsLoopback(page.Host);
     }

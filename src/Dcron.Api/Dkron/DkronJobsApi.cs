@@ -10,7 +10,7 @@ namespace Dcron.Api.Dkron;
 internal static class DkronJobsApi
 {
     /// <summary>Dkron responds after the run ends, and its clients then read the result. This wait covers short runs. A longer one could make a client time out and start the job twice.</summary>
-    private static readonly TimeSpan RunPatience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MaxRunWait = TimeSpan.FromMilliseconds(500);
 
     private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];
 
@@ -31,13 +31,13 @@ internal static class DkronJobsApi
     private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)
     {
         var (query, views) = (http.Request.Query, await jobs.ListViewsAsync(http.RequestAborted));
-        var (page, total) = DkronListQuery.IsByNameAlone(query)
-            ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.Show), views.Count)
-            : DkronListQuery.Apply(views.Select(jobs.Show), query);
+        var (page, total) = DkronListQuery.IsUnfilteredInNameOrder(query)
+            ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.ToDkronJob), views.Count)
+            : DkronListQuery.Apply(views.Select(jobs.ToDkronJob), query);
         return DkronReply.List(page, DkronJobWriter.Write, total);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) => Answer(await jobs.FindAsync(job, http.RequestAborted));
+    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) => ToReply(await jobs.FindAsync(job, http.RequestAborted));
 
     private static async Task<IResult> SaveAsync(HttpContext http, DkronJobs jobs, DkronSubmissions submissions)
     {
@@ -56,8 +56,8 @@ internal static class DkronJobsApi
         var query = http.Request.Query;
         if (query.ContainsKey("dryrun"))
         {
-            var (would, differences) = await jobs.SaveAsync(sent, dryRun: true, http.RequestAborted);
-            return DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.WriteSaved(json, would, sent), notes: differences);
+            var (preview, differences) = await jobs.SaveAsync(sent, dryRun: true, http.RequestAborted);
+            return DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.WriteSaved(json, preview, sent), notes: differences);
         }
 
         var (job, notes) = await jobs.SaveAsync(sent, dryRun: false, http.RequestAborted);
@@ -67,17 +67,17 @@ internal static class DkronJobsApi
             StatusCodes.Status201Created, json => DkronJobWriter.WriteSaved(json, job, sent), location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name), notes: notes);
     }
 
-    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) => Answer(await jobs.DeleteAsync(job, http.RequestAborted));
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) => ToReply(await jobs.DeleteAsync(job, http.RequestAborted));
 
     private static async Task<IResult> RunAsync(HttpContext http, string job, DkronJobs jobs) =>
-        Answer(await jobs.RunAsync(job, RunPatience, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+        ToReply(await jobs.RunAsync(job, MaxRunWait, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
     private static async Task<IResult> ToggleAsync(HttpContext http, string job, DkronJobs jobs) =>
-        Answer(await jobs.ToggleAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+        ToReply(await jobs.ToggleAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
     private static async Task<IResult> RestoreAsync(HttpContext http, DkronImporter importer)
     {
-        if (await DkronRestore.FileAsync(http.Request) is not { } file) return DkronReply.Empty(StatusCodes.Status404NotFound);
+        if (await DkronRestore.ReadFormFileAsync(http.Request) is not { } file) return DkronReply.Empty(StatusCodes.Status404NotFound);
         try
         {
             var results = await DkronRestore.RunAsync(file, importer, http.RequestAborted);
@@ -90,7 +90,7 @@ internal static class DkronJobsApi
         }
     }
 
-    private static DkronReply Answer(DkronJob? job, PathString? location = null) => job is null
+    private static DkronReply ToReply(DkronJob? job, PathString? location = null) => job is null
         ? DkronReply.Empty(StatusCodes.Status404NotFound)
         : DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, job), total: null, location?.ToUriComponent());
 
@@ -99,7 +99,7 @@ internal static class DkronJobsApi
     {
         try
         {
-            await jobs.RunAsync(name, patience: TimeSpan.Zero, cancel);
+            await jobs.RunAsync(name, maxWait: TimeSpan.Zero, cancel);
             return [];
         }
         catch (Exception e) when (e is DkronRefusal or SchedulerUnavailableException)

@@ -8,8 +8,8 @@ internal static class DkronListQuery
 {
     private static readonly Dictionary<string, Comparison<DkronJob>> Orders = new(StringComparer.Ordinal)
     {
-        ["id"] = ByName,
-        ["name"] = ByName,
+        ["id"] = CompareByName,
+        ["name"] = CompareByName,
         ["displayname"] = (a, b) => string.CompareOrdinal(a.DisplayName, b.DisplayName),
         ["schedule"] = (a, b) => string.CompareOrdinal(a.Schedule, b.Schedule),
         ["timezone"] = (a, b) => string.CompareOrdinal(a.TimeZone, b.TimeZone),
@@ -35,27 +35,27 @@ internal static class DkronListQuery
     }
 
     /// <summary>If true, the caller only needs to convert the jobs on the requested page.</summary>
-    public static bool IsByNameAlone(IQueryCollection query) =>
-        Text(query, "_sort") is "" or "id" or "name" && Text(query, "_order") != "DESC"
+    public static bool IsUnfilteredInNameOrder(IQueryCollection query) =>
+        GetText(query, "_sort") is "" or "id" or "name" && GetText(query, "_order") != "DESC"
         && !query.Keys.Any(key => key is "q" or "status" or "disabled" || MetadataName(key) is not null);
 
     public static List<T> Slice<T>(IReadOnlyList<T> jobs, IQueryCollection query)
     {
-        var end = query.ContainsKey("_end") ? Math.Clamp(Whole(query, "_end"), 0, jobs.Count) : jobs.Count;
-        var start = Math.Clamp(Whole(query, "_start"), 0, end);
+        var end = query.ContainsKey("_end") ? Math.Clamp(GetInt(query, "_end"), 0, jobs.Count) : jobs.Count;
+        var start = Math.Clamp(GetInt(query, "_start"), 0, end);
         var slice = new List<T>(end - start);
         for (var i = start; i < end; i++) slice.Add(jobs[i]);
         return slice;
     }
 
-    private static int ByName(DkronJob a, DkronJob b) => string.CompareOrdinal(a.Name, b.Name);
+    private static int CompareByName(DkronJob a, DkronJob b) => string.CompareOrdinal(a.Name, b.Name);
 
     private static bool Matches(DkronJob job, IQueryCollection query)
     {
         foreach (var (key, values) in query)
             if (MetadataName(key) is { } name && (job.Metadata?.GetValueOrDefault(name) is not { } value || value != values[0])) return false;
 
-        var (q, status, disabled) = (Text(query, "q"), Text(query, "status"), Text(query, "disabled"));
+        var (q, status, disabled) = (GetText(query, "q"), GetText(query, "status"), GetText(query, "disabled"));
         if (q.Length > 0 && !job.Name.Contains(q, StringComparison.Ordinal) && !job.DisplayName.Contains(q, StringComparison.Ordinal)) return false;
         if (status.Length > 0 && job.Status != (status == "untriggered" ? "" : status)) return false;
         return disabled.Length == 0 || disabled == (job.Disabled ? "true" : "false");
@@ -71,13 +71,13 @@ internal static class DkronListQuery
 
     private static void Sort(List<DkronJob> jobs, IQueryCollection query)
     {
-        var by = Text(query, "_sort") is { Length: > 0 } given ? given : "name";
+        var by = GetText(query, "_sort") is { Length: > 0 } given ? given : "name";
         if (!Orders.TryGetValue(by, out var order)) throw new DkronRefusal($"_sort is '{by}'; jobs can be sorted by {string.Join(", ", Orders.Keys)}");
-        var sign = Text(query, "_order") == "DESC" ? -1 : 1;
-        jobs.Sort((a, b) => order(a, b) is var first and not 0 ? sign * first : sign * ByName(a, b));
+        var sign = GetText(query, "_order") == "DESC" ? -1 : 1;
+        jobs.Sort((a, b) => order(a, b) is var first and not 0 ? sign * first : sign * CompareByName(a, b));
     }
 
-    private static int Whole(IQueryCollection query, string name) => int.TryParse(Text(query, name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : 0;
+    private static int GetInt(IQueryCollection query, string name) => int.TryParse(GetText(query, name), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number) ? number : 0;
 
-    private static string Text(IQueryCollection query, string name) => query[name] is [{ } first, ..] ? first : "";
+    private static string GetText(IQueryCollection query, string name) => query[name] is [{ } first, ..] ? first : "";
 }

@@ -11,24 +11,24 @@ namespace Dcron.Api.Dkron;
 internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     /// <summary>Further running executions are listed without output.</summary>
-    private const int MaxRead = 100;
+    private const int MaxExecutionsToRead = 100;
 
-    private const int ReadsAtOnce = 8;
+    private const int MaxParallelReads = 8;
 
     /// <summary>Keeps a slow node from delaying the list.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReadTimeout = TimeSpan.FromSeconds(2);
 
     /// <summary>Returns the executions, with the current output added to the running ones.</summary>
     /// <param name="limit">How many trailing bytes of each output to keep, or null for all.</param>
-    public async Task<List<DkronExecution>> AddAsync(List<DkronExecution> executions, int? limit, CancellationToken cancel)
+    public async Task<List<DkronExecution>> AddOutputAsync(List<DkronExecution> executions, int? limit, CancellationToken cancel)
     {
-        var running = Enumerable.Range(0, executions.Count).Where(i => executions[i].Finished is null).Take(MaxRead).ToList();
+        var running = Enumerable.Range(0, executions.Count).Where(i => executions[i].Finished is null).Take(MaxExecutionsToRead).ToList();
         if (running.Count == 0) return executions;
         var shown = executions.ToArray();
-        using var patience = new CancellationTokenSource(Patience, clock);
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
-        await Parallel.ForEachAsync(running, new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancel }, async (i, _) =>
-            shown[i] = (shown[i] with { Output = await ReadAsync(shown[i], stop.Token) }).CutTo(limit));
+        using var timeout = new CancellationTokenSource(ReadTimeout, clock);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        await Parallel.ForEachAsync(running, new ParallelOptions { MaxDegreeOfParallelism = MaxParallelReads, CancellationToken = cancel }, async (i, _) =>
+            shown[i] = (shown[i] with { Output = await ReadAsync(shown[i], stop.Token) }).TruncateOutput(limit));
         return [.. shown];
     }
 
@@ -37,7 +37,7 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         var output = new StringBuilder();
         try
         {
-            await foreach (var part in client.ReadOutputAsync(new AttemptId(execution.Of, execution.Node, execution.Attempt), 0, stop)) output.Append(part.Text);
+            await foreach (var part in client.ReadOutputAsync(new AttemptId(execution.Execution, execution.Node, execution.Attempt), 0, stop)) output.Append(part.Text);
         }
         catch (Exception e) when (e is OperationCanceledException or SchedulerUnavailableException)
         {
@@ -45,6 +45,6 @@ internal sealed class DkronLiveOutput(IDcronClient client, IJobProjection jobs, 
         }
 
         // Strip the HTTP status line, as for finished executions. Check the job type, because a command could print the same line.
-        return jobs.Current.Find(execution.Of.Job)?.Definition.Work is HttpWork ? HttpOutput.WithoutStatus(output.ToString()) : output.ToString();
+        return jobs.Current.Find(execution.Execution.Job)?.Definition.Work is HttpWork ? HttpOutput.WithoutStatus(output.ToString()) : output.ToString();
     }
 }

@@ -13,7 +13,7 @@ namespace Dcron.Api.Dkron;
 /// <summary>Cluster endpoints of the Dkron API.</summary>
 internal static class DkronMembersApi
 {
-    private static readonly string[] SerfZeros =
+    private static readonly string[] SerfCountersReportedAsZero =
         ["health_score", "member_time", "event_time", "query_time", "intent_queue", "event_queue", "query_queue", "coordinate_resets"];
 
     public static void Map(IEndpointRouteBuilder v1)
@@ -36,11 +36,11 @@ internal static class DkronMembersApi
             json.WriteString("version"u8, DkronSettings.Version);
             json.WriteEndObject();
             json.WriteStartObject("serf"u8);
-            json.WriteString("members"u8, Count(nodes.Length));
-            json.WriteString("failed"u8, Count(nodes.Count(n => Status(n).Number == 4)));
-            json.WriteString("left"u8, Count(nodes.Count(n => Status(n).Number == 3)));
+            json.WriteString("members"u8, FormatNumber(nodes.Length));
+            json.WriteString("failed"u8, FormatNumber(nodes.Count(n => GetSerfStatus(n).Number == 4)));
+            json.WriteString("left"u8, FormatNumber(nodes.Count(n => GetSerfStatus(n).Number == 3)));
             json.WriteString("encrypted"u8, "false");
-            foreach (var name in SerfZeros) json.WriteString(name, "0");
+            foreach (var name in SerfCountersReportedAsZero) json.WriteString(name, "0");
             json.WriteEndObject();
             json.WriteStartObject("tags"u8);
             if (nodes.FirstOrDefault(n => n.Name == settings.NodeName) is { } self) WriteTags(json, self);
@@ -93,8 +93,8 @@ internal static class DkronMembersApi
 
     private static void Write(Utf8JsonWriter json, NodeView node, bool inList)
     {
-        var (number, word) = Status(node);
-        var (host, port) = Address(node);
+        var (number, word) = GetSerfStatus(node);
+        var (host, port) = ParseAddress(node);
         json.WriteStartObject();
         json.WriteString("Name"u8, node.Name);
         json.WriteString("Addr"u8, host);
@@ -128,14 +128,14 @@ internal static class DkronMembersApi
             ["region"] = "global",
             ["version"] = DkronSettings.Version,
             ["rpc_addr"] = node.Address,
-            ["port"] = Count(Address(node).Port),
+            ["port"] = FormatNumber(ParseAddress(node).Port),
         };
         if (node.Roles.Contains(NodeRoles.Scheduler)) tags["server"] = "true";
         foreach (var (name, value) in node.Tags) tags[name] = value;
         foreach (var (name, value) in tags) json.WriteString(name, value);
     }
 
-    private static (int Number, string Word) Status(NodeView node) => node.Status switch
+    private static (int Number, string Word) GetSerfStatus(NodeView node) => node.Status switch
     {
         "up" => (1, "alive"),
         "leaving" or "exiting" => (2, "leaving"),
@@ -144,7 +144,7 @@ internal static class DkronMembersApi
         _ => (0, "none"),
     };
 
-    private static (string Host, int Port) Address(NodeView node)
+    private static (string Host, int Port) ParseAddress(NodeView node)
     {
         var colon = node.Address.LastIndexOf(':');
         return colon > 0 && int.TryParse(node.Address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
@@ -156,10 +156,10 @@ internal static class DkronMembersApi
     private static Guid StableId(NodeView node)
     {
         Span<byte> bytes = stackalloc byte[16];
-        BitConverter.TryWriteBytes(bytes, StableHash.Of(node.Name));
-        BitConverter.TryWriteBytes(bytes[8..], StableHash.Of(node.Address));
+        BitConverter.TryWriteBytes(bytes, StableHash.Compute(node.Name));
+        BitConverter.TryWriteBytes(bytes[8..], StableHash.Compute(node.Address));
         return new Guid(bytes);
     }
 
-    private static string Count(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 }

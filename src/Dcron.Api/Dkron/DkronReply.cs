@@ -12,7 +12,7 @@ internal sealed class DkronReply : IResult
     public const string JsonType = "application/json; charset=utf-8";
 
     private const int MaxNotes = 20;
-    private const int LongestNote = 300;
+    private const int MaxNoteLength = 300;
 
     private readonly int status;
     private readonly Action<Utf8JsonWriter>? json;
@@ -44,10 +44,10 @@ internal sealed class DkronReply : IResult
         },
         total ?? items.Count);
 
-    public static DkronReply Text(int status, string text) => new(status, null, DkronWording.Released(text));
+    public static DkronReply Text(int status, string text) => new(status, null, DkronWording.ToReleasedWording(text));
 
     public static DkronReply Unavailable(string text, bool isSafeToRetry) =>
-        new(StatusCodes.Status503ServiceUnavailable, null, DkronWording.Released(text)) { IsSafeToRetry = isSafeToRetry };
+        new(StatusCodes.Status503ServiceUnavailable, null, DkronWording.ToReleasedWording(text)) { IsSafeToRetry = isSafeToRetry };
 
     public static DkronReply Empty(int status, params IReadOnlyCollection<string> notes) => new(status, null, null) { Notes = notes };
 
@@ -57,16 +57,16 @@ internal sealed class DkronReply : IResult
         response.StatusCode = status;
         if (Total is { } total) response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
         if (Location is not null) response.Headers.Location = Location;
-        foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", Ascii(DkronWording.Released(note)));
+        foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", ToHeaderValue(DkronWording.ToReleasedWording(note)));
         if (status == StatusCodes.Status503ServiceUnavailable && IsSafeToRetry) response.Headers.RetryAfter = "1";
-        var body = Body(httpContext.Request.Query.ContainsKey("pretty"));
+        var body = SerializeBody(httpContext.Request.Query.ContainsKey("pretty"));
         response.ContentLength = body.Length;
         if (body.IsEmpty) return;
         response.ContentType = json is null ? "text/plain; charset=utf-8" : JsonType;
         await response.Body.WriteAsync(body, httpContext.RequestAborted);
     }
 
-    private ReadOnlyMemory<byte> Body(bool pretty)
+    private ReadOnlyMemory<byte> SerializeBody(bool pretty)
     {
         if (json is null) return text is null ? default : Encoding.UTF8.GetBytes(text);
         var buffer = new ArrayBufferWriter<byte>(1024);
@@ -89,5 +89,5 @@ internal sealed class DkronReply : IResult
     }
 
     // Header values must be printable ASCII.
-    private static string Ascii(string note) => new([.. note.Take(LongestNote).Select(c => c is >= ' ' and <= '~' ? c : '?')]);
+    private static string ToHeaderValue(string note) => new([.. note.Take(MaxNoteLength).Select(c => c is >= ' ' and <= '~' ? c : '?')]);
 }

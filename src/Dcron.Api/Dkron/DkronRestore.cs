@@ -11,7 +11,7 @@ internal static class DkronRestore
     private const int MaxBytes = 256 * 1024 * 1024;
 
     /// <summary>Returns the <c>file</c> field of a multipart form, or null if it is missing.</summary>
-    public static async Task<IFormFile?> FileAsync(HttpRequest request)
+    public static async Task<IFormFile?> ReadFormFileAsync(HttpRequest request)
     {
         if (!request.HasFormContentType) return null;
         if (request.HttpContext.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
@@ -40,7 +40,7 @@ internal static class DkronRestore
     {
         await using var content = file.OpenReadStream();
         using var json = await GoJson.ReadAsync(content, MaxBytes, cancel);
-        if (json.RootElement.ValueKind != JsonValueKind.Array) throw GoJson.Mismatch(json.RootElement, "", "[]*dkron.Job");
+        if (json.RootElement.ValueKind != JsonValueKind.Array) throw GoJson.TypeMismatch(json.RootElement, "", "[]*dkron.Job");
         return [.. json.RootElement.EnumerateArray().Select(DkronJobReader.Read)];
     }
 }

@@ -13,7 +13,7 @@ internal sealed class DkronSubmissions
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/pause", (DkronSubmissions submissions) => Answer(submissions.Paused)).Needs(Right.See);
+        v1.MapGet("/pause", (DkronSubmissions submissions) => ToReply(submissions.Paused)).Needs(Right.See);
         v1.MapPost("/pause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: true)).Needs(Right.EditAll);
         v1.MapPost("/unpause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: false)).Needs(Right.EditAll);
     }
@@ -21,10 +21,10 @@ internal sealed class DkronSubmissions
     private async Task<IResult> SetAsync(CallerContext access, bool pause)
     {
         var change = new Change(pause ? "submissions.pause" : "submissions.unpause", "dkron/submissions");
-        return await access.ChangeAsync(Right.EditAll, change, () => Task.FromResult(Answer(paused = pause)), CancellationToken.None);
+        return await access.ChangeAsync(Right.EditAll, change, () => Task.FromResult(ToReply(paused = pause)), CancellationToken.None);
     }
 
-    private static DkronReply Answer(bool paused) => DkronReply.Json(StatusCodes.Status200OK, json =>
+    private static DkronReply ToReply(bool paused) => DkronReply.Json(StatusCodes.Status200OK, json =>
     {
         json.WriteStartObject();
         json.WriteBoolean("paused"u8, paused);

@@ -133,6 +133,6 @@ internal static partial class DkronWording
     ];
 
     /// <summary>Returns the message in the wording that <c>/v1</c> was released with.</summary>
-    public static string Released(string message) =>
+    public static string ToReleasedWording(string message) =>
         Phrases.Concat(StoragePhrases).Aggregate(message, (text, phrase) => text.Replace(phrase.Current, phrase.Released, StringComparison.Ordinal));
 }

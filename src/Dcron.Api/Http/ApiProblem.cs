@@ -14,14 +14,14 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     private const string ContentType = "application/problem+json";
 
     // The key for errors about the whole document. No document has a field with this name.
-    private const string WholeBody = "body";
+    private const string BodyErrorKey = "body";
 
     public ApiProblem(ProblemKind kind, string detail)
         : this(kind, detail, [])
     {
     }
 
-    public static ApiProblem InvalidName(string name) => InvalidName(name, "job", JobId.WhyNot(name), "nightly-backup");
+    public static ApiProblem InvalidName(string name) => InvalidName(name, "job", JobId.WhyInvalid(name), "nightly-backup");
 
     public static ApiProblem InvalidCalendarName(string name) => InvalidName(name, "calendar", CalendarId.WhyNot(name), "holidays");
 
@@ -45,12 +45,12 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     {
         var response = httpContext.Response;
         if (IsSafeToRetry && (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests)) response.Headers.RetryAfter = "1";
-        var errors = Fields.GroupBy(problem => problem.Field.Length > 0 ? problem.Field : WholeBody, problem => (problem with { Field = "" }).ToString())
+        var errors = Fields.GroupBy(problem => problem.Field.Length > 0 ? problem.Field : BodyErrorKey, problem => (problem with { Field = "" }).ToString())
             .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
-        return JsonAnswer.Of(new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors), Kind.Status, ContentType)
+        return JsonReply.Create(new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors), Kind.Status, ContentType)
             .ExecuteAsync(httpContext);
     }
 
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>
-        new(ProblemKind.InvalidName, $"'{Excerpt.Of(name)}' is not a valid {what} name: {rule}.", [new Problem("name", "must be " + rule, example)]);
+        new(ProblemKind.InvalidName, $"'{Excerpt.Shorten(name)}' is not a valid {what} name: {rule}.", [new Problem("name", "must be " + rule, example)]);
 }

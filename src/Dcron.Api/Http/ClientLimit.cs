@@ -19,7 +19,7 @@ internal static class ClientLimit
     /// <summary>Applies the same limit and counters with a different error message.</summary>
     public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
     {
-        var refusal = TooMany(app.ApplicationServices.GetRequiredService<ApiSettings>());
+        var refusal = TooManyRequests(app.ApplicationServices.GetRequiredService<ApiSettings>());
         var reworded = refusal with { Detail = reword(refusal.Detail) };
         return app.UseRateLimiter(new RateLimiterOptions
         {
@@ -34,12 +34,12 @@ internal static class ClientLimit
         limits.GlobalLimiter = PartitionedRateLimiter.Create<HttpContext, IPAddress>(http => IsApi(http.Request.Path)
             ? RateLimitPartition.GetConcurrencyLimiter(http.Connection.RemoteIpAddress ?? IPAddress.None, _ => each)
             : RateLimitPartition.GetNoLimiter(IPAddress.Broadcast));
-        limits.OnRejected = (rejected, _) => new ValueTask(TooMany(settings).ExecuteAsync(rejected.HttpContext));
+        limits.OnRejected = (rejected, _) => new ValueTask(TooManyRequests(settings).ExecuteAsync(rejected.HttpContext));
     }
 
     private static bool IsApi(PathString path) => path.StartsWithSegments("/api", StringComparison.OrdinalIgnoreCase) || path.StartsWithSegments("/v1", StringComparison.OrdinalIgnoreCase);
 
-    private static ApiProblem TooMany(ApiSettings settings) => new(
+    private static ApiProblem TooManyRequests(ApiSettings settings) => new(
         ProblemKind.TooManyRequests,
         $"This address has reached its limit of {settings.RequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
         + "Wait for a response before sending more.");

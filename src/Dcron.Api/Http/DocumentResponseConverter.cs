@@ -26,13 +26,13 @@ internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : 
         value.WriteDocument!(json);
         json.Flush();
         json.Reset();
-        var seam = buffer.WrittenCount;
+        var recordStart = buffer.WrittenCount;
         JsonSerializer.Serialize(json, value, ApiJson.Writer<T>());
 
         // The record's opening brace becomes a comma, or the closing brace if the record has no members.
         var both = MemoryMarshal.AsMemory(buffer.WrittenMemory).Span;
-        if (both[seam..].SequenceEqual("{}"u8)) both = both[..^1];
-        both[seam] = (byte)(both.Length == seam + 1 ? '}' : ',');
+        if (both[recordStart..].SequenceEqual("{}"u8)) both = both[..^1];
+        both[recordStart] = (byte)(both.Length == recordStart + 1 ? '}' : ',');
         writer.WriteRawValue(both, skipInputValidation: true);
     }
 }

@@ -8,16 +8,16 @@ namespace Dcron.Api.Http;
 /// <summary>A job's ETag: its revision and creation time. It identifies the definition, which clients edit, and ignores the execution state.</summary>
 internal static class JobETag
 {
-    private const char Between = '-';
+    private const char Separator = '-';
 
-    public static EntityTagHeaderValue Of(JobVersion version) =>
-        new(string.Create(CultureInfo.InvariantCulture, $"\"{version.Revision}{Between}{version.CreatedAt.ToUnixTimeMilliseconds():x}\""));
+    public static EntityTagHeaderValue FromVersion(JobVersion version) =>
+        new(string.Create(CultureInfo.InvariantCulture, $"\"{version.Revision}{Separator}{version.CreatedAt.ToUnixTimeMilliseconds():x}\""));
 
-    public static void Show(HttpContext http, JobView job) => http.Response.Headers.ETag = Of(JobVersion.Of(job)).ToString();
+    public static void SetHeader(HttpContext http, JobView job) => http.Response.Headers.ETag = FromVersion(JobVersion.FromView(job)).ToString();
 
-    public static ApiProblem Changed(JobReply.Changed changed) => new(ProblemKind.PreconditionFailed, changed.Present == JobVersion.Absent
+    public static ApiProblem PreconditionFailed(JobReply.Changed changed) => new(ProblemKind.PreconditionFailed, changed.Present == JobVersion.Absent
         ? $"Job '{changed.Job}' does not exist or has been deleted. Nothing was changed."
-        : $"Job '{changed.Job}' is now at revision {changed.Present.Revision}, with ETag {Of(changed.Present)}. Nothing was changed. Fetch the job again "
+        : $"Job '{changed.Job}' is now at revision {changed.Present.Revision}, with ETag {FromVersion(changed.Present)}. Nothing was changed. Fetch the job again "
             + "before retrying.");
 
     /// <summary>Returns false if the tag is not a valid job ETag.</summary>
@@ -25,7 +25,7 @@ internal static class JobETag
     {
         version = default;
         if (tag.IsWeak || tag.Tag.Length < 2) return false;
-        var parts = tag.Tag.ToString()[1..^1].Split(Between);
+        var parts = tag.Tag.ToString()[1..^1].Split(Separator);
         if (parts.Length != 2
             || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
             || !long.TryParse(parts[1], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var created)

@@ -32,20 +32,20 @@ public sealed class JsonBody : IDisposable
 
     public static async Task<JsonBody> ReadAsync(HttpRequest request)
     {
-        if (RefuseDeclared(request) is { } refusal) return new JsonBody(refusal);
+        if (ValidateHeaders(request) is { } refusal) return new JsonBody(refusal);
         return await ReadBytesAsync(request) is { } bytes ? Parse(bytes) : new JsonBody(TooLarge());
     }
 
-    private static ApiProblem? RefuseDeclared(HttpRequest request) => request.ContentLength > MaxBytes ? TooLarge() : RefuseDeclared(request, or: null);
+    private static ApiProblem? ValidateHeaders(HttpRequest request) => request.ContentLength > MaxBytes ? TooLarge() : ValidateContentType(request, or: null);
 
     /// <param name="or">Another accepted media type, which the error message mentions.</param>
-    internal static ApiProblem? RefuseDeclared(HttpRequest request, string? or)
+    internal static ApiProblem? ValidateContentType(HttpRequest request, string? or)
     {
         if (request.Headers.ContentEncoding.Count > 0)
             return new ApiProblem(ProblemKind.UnsupportedMediaType,
-                $"Content-Encoding '{Excerpt.Of(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed.");
+                $"Content-Encoding '{Excerpt.Shorten(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed.");
         if (IsJson(request.ContentType)) return null;
-        var declared = string.IsNullOrEmpty(request.ContentType) ? "no Content-Type" : $"Content-Type '{Excerpt.Of(request.ContentType)}'";
+        var declared = string.IsNullOrEmpty(request.ContentType) ? "no Content-Type" : $"Content-Type '{Excerpt.Shorten(request.ContentType)}'";
         return new ApiProblem(
             ProblemKind.UnsupportedMediaType,
             $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}.");

@@ -7,13 +7,13 @@ namespace Dcron.Api.Http;
 /// <param name="In"><c>query</c>, <c>path</c> or <c>header</c>.</param>
 /// <param name="Schema">Its JSON schema, as text.</param>
 /// <param name="Example">A valid value, or null if no value is always valid.</param>
-public sealed record Parameter(string Name, string In, string Text, string Schema, string? Example)
+public sealed record Parameter(string Name, string In, string Description, string Schema, string? Example)
 {
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
 
     public static readonly Parameter Limit = Number("limit", "Maximum number of items to return.", DefaultLimit, 1, MaxLimit);
-    public static readonly Parameter Cursor = OfText("cursor", "The `next` value from the previous page of the same list.", example: null);
+    public static readonly Parameter Cursor = FreeText("cursor", "The `next` value from the previous page of the same list.", example: null);
 
     // Keyed by the preceding path segment.
     private static readonly Dictionary<string, Parameter> InPaths = new()
@@ -31,12 +31,12 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
 
     public bool Required { get; init; }
 
-    public static Parameter OfText(string name, string text, string? example) => new(name, "query", text, """{"type": "string"}""", example);
+    public static Parameter FreeText(string name, string text, string? example) => new(name, "query", text, """{"type": "string"}""", example);
 
-    public static Parameter Word(string name, string text, IReadOnlyList<string> words) => new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
+    public static Parameter Choice(string name, string text, IReadOnlyList<string> words) => new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
 
     /// <summary>A choice that may be repeated.</summary>
-    public static Parameter Words(string name, string text, IReadOnlyList<string> words) =>
+    public static Parameter MultipleChoice(string name, string text, IReadOnlyList<string> words) =>
         new(name, "query", text, $$"""{"type": "array", "items": {"enum": {{JsonSerializer.Serialize(words)}} } }""", $"[\"{words[0]}\"]");
 
     /// <param name="otherwise">Null if the parameter has no default.</param>
@@ -54,7 +54,7 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
 
     /// <summary>Returns the parameters in a route template.</summary>
     /// <exception cref="InvalidOperationException">One of them has no description.</exception>
-    public static IEnumerable<Parameter> Of(string path)
+    public static IEnumerable<Parameter> FromPath(string path)
     {
         var before = "";
         foreach (var part in path.Split('/'))

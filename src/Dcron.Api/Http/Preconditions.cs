@@ -14,22 +14,22 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
         "If-Match", "Apply the change only if the job's current `ETag` is one of these. With `*`, only if the job exists.", example: null);
     public static readonly Parameter IfNoneMatch = Parameter.Header(
         "If-None-Match", "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.", example: null);
-    public static readonly Parameter Unless = Parameter.Header(
+    public static readonly Parameter IfNoneMatchForGet = Parameter.Header(
         "If-None-Match", "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.", example: null);
 
-    private const int MaxLooks = 3;
+    private const int MaxAttempts = 3;
 
-    public static ApiProblem? Refuse(HttpRequest request, out Preconditions read)
+    public static ApiProblem? Validate(HttpRequest request, out Preconditions read)
     {
         read = new Preconditions(null, null);
-        if (TagsOf(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch) return badMatch;
-        if (TagsOf(request.Headers.IfNoneMatch, "If-None-Match", out var noneMatch) is { } badNone) return badNone;
+        if (ParseTags(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch) return badMatch;
+        if (ParseTags(request.Headers.IfNoneMatch, "If-None-Match", out var noneMatch) is { } badNone) return badNone;
         read = new Preconditions(match, noneMatch);
         return null;
     }
 
     /// <param name="present">The job's current <c>ETag</c>, or null if the job does not exist.</param>
-    public bool Hold(EntityTagHeaderValue? present)
+    public bool AreMetBy(EntityTagHeaderValue? present)
     {
         if (present is null) return Match is null;
         if (Match is not null && !Matches(Match, strong: true)) return false;
@@ -46,20 +46,20 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
         // The scheduler can evaluate these two cases itself, even when a request is retried after a lost response.
         if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version)) return await client.SendAsync(command(version), cancel);
         if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any)) return await client.SendAsync(command(JobVersion.Absent), cancel);
-        for (var looks = 1; ; looks++)
+        for (var attempt = 1; ; attempt++)
         {
-            var present = await client.FindJobAsync(job, cancel) is { } view ? JobVersion.Of(view) : JobVersion.Absent;
-            if (!Hold(present == JobVersion.Absent ? null : JobETag.Of(present))) return new JobReply.Changed(job, present);
+            var present = await client.FindJobAsync(job, cancel) is { } view ? JobVersion.FromView(view) : JobVersion.Absent;
+            if (!AreMetBy(present == JobVersion.Absent ? null : JobETag.FromVersion(present))) return new JobReply.Changed(job, present);
             var reply = await client.SendAsync(command(present), cancel);
-            if (reply is not JobReply.Changed || looks == MaxLooks) return reply;
+            if (reply is not JobReply.Changed || attempt == MaxAttempts) return reply;
         }
     }
 
-    private static ApiProblem? TagsOf(StringValues values, string header, out IList<EntityTagHeaderValue>? tags)
+    private static ApiProblem? ParseTags(StringValues values, string header, out IList<EntityTagHeaderValue>? tags)
     {
         tags = null;
         if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags)) return null;
-        var message = $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Of(values.ToString())}'";
+        var message = $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Shorten(values.ToString())}'";
         return new ApiProblem(ProblemKind.BadRequest, $"Invalid {header} header: {message}.", [new Problem(header, message)]);
     }
 }

@@ -21,16 +21,16 @@ internal sealed class TextMembers
         if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return new TextMembers(refusal: null);
         using var body = await JsonBody.ReadAsync(request);
         var members = new TextMembers(body.Refusal);
-        if (body.Refusal is null) members.Take(body.Root, known);
+        if (body.Refusal is null) members.ReadMembers(body.Root, known);
         return members;
     }
 
-    private void Take(JsonElement root, string[] known)
+    private void ReadMembers(JsonElement root, string[] known)
     {
         var problems = new List<Problem>();
         foreach (var member in root.EnumerateObject())
         {
-            if (Wrong(member, known) is not { } problem) continue;
+            if (ReadMember(member, known) is not { } problem) continue;
             problems.Add(problem);
             if (problems.Count == MaxProblems) break;
         }
@@ -38,7 +38,7 @@ internal sealed class TextMembers
         if (problems.Count > 0) Refusal = ApiProblem.InvalidDocument(problems);
     }
 
-    private Problem? Wrong(JsonProperty member, string[] known)
+    private Problem? ReadMember(JsonProperty member, string[] known)
     {
         try
         {
@@ -46,7 +46,7 @@ internal sealed class TextMembers
             if (!known.Contains(name))
             {
                 var remedy = known.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", known);
-                return new Problem(Excerpt.Of(name), $"is not a known field; {remedy}");
+                return new Problem(Excerpt.Shorten(name), $"is not a known field; {remedy}");
             }
 
             if (member.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null)) return new Problem(name, "must be a string");

@@ -38,12 +38,12 @@ public static class MetricsEndpoint
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
         var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
-        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true }) route.Open();
-        if (app.Services.GetService<JobMeters>() is { } meters) route.Add(endpoint => endpoint.RequestDelegate = Prepared(meters, endpoint.RequestDelegate!));
+        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true }) route.WithoutAuthentication();
+        if (app.Services.GetService<JobMeters>() is { } meters) route.Add(endpoint => endpoint.RequestDelegate = PrepareBeforeScrape(meters, endpoint.RequestDelegate!));
         return app;
     }
 
-    private static RequestDelegate Prepared(JobMeters meters, RequestDelegate scrape) => async http =>
+    private static RequestDelegate PrepareBeforeScrape(JobMeters meters, RequestDelegate scrape) => async http =>
     {
         await meters.PrepareAsync(http.RequestAborted);
         await scrape(http);

@@ -10,14 +10,14 @@ namespace Dcron.Api.Native;
 /// <summary>Reports every error as problem details, without exposing the internals of unexpected exceptions.</summary>
 internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
 {
-    public async Task AnswerAsync(HttpContext http, RequestDelegate next)
+    public async Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
         http.Response.Headers.XContentTypeOptions = "nosniff";
         http.Response.Headers.CacheControl = "no-store";
         try
         {
             await next(http);
-            if (Bare(http) is { } bare) await bare.ExecuteAsync(http);
+            if (ProblemForEmptyResponse(http) is { } bare) await bare.ExecuteAsync(http);
         }
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested)
         {
@@ -35,12 +35,12 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         }
         catch (Exception e)
         {
-            await Of(e, http).ExecuteAsync(http);
+            await ToProblem(e, http).ExecuteAsync(http);
         }
     }
 
     /// <summary>Returns a problem for an error that routing reported with only a status code.</summary>
-    private static ApiProblem? Bare(HttpContext http)
+    private static ApiProblem? ProblemForEmptyResponse(HttpContext http)
     {
         var (request, response) = (http.Request, http.Response);
         if (response.HasStarted || response.ContentType is not null) return null;
@@ -49,21 +49,21 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
             StatusCodes.Status404NotFound =>
                 new ApiProblem(
                     ProblemKind.PathNotFound,
-                    $"Path {Excerpt.Of(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."),
+                    $"Path {Excerpt.Shorten(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."),
             StatusCodes.Status405MethodNotAllowed =>
                 new ApiProblem(ProblemKind.MethodNotAllowed,
-                    $"Method {request.Method} is not allowed for {Excerpt.Of(request.Path)}. Allowed methods: {response.Headers.Allow}."),
+                    $"Method {request.Method} is not allowed for {Excerpt.Shorten(request.Path)}. Allowed methods: {response.Headers.Allow}."),
             >= 400 and var status => new ApiProblem(ProblemKind.BadRequest with { Status = status }, "The HTTP server rejected the request."),
             _ => null,
         };
     }
 
-    private ApiProblem Of(Exception e, HttpContext http)
+    private ApiProblem ToProblem(Exception e, HttpContext http)
     {
         switch (e)
         {
             case RefusalException refusal:
-                return refusal.Answer(http.Response);
+                return refusal.ToProblem(http.Response);
             case SchedulerUnavailableException unavailable:
                 return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message) { IsSafeToRetry = unavailable.IsSafeToRetry };
             case OperationCanceledException:

@@ -24,54 +24,54 @@ internal static class BackfillApi
                 (`@manually`, `@reboot`, `after`). It is also rejected if more than 1,000 due times are missing; the error then gives the latest time
                 that one request can cover.
                 """)
-            .Body("BackfillRequest")
-            .Answers(200, "BackfillPlan", "Dry run: nothing was changed.")
-            .Answers(202, "Backfill")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+            .WithBody("BackfillRequest")
+            .Returns(200, "BackfillPlan", "Dry run: nothing was changed.")
+            .Returns(202, "Backfill")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
         api.MapGet("/jobs/{name}/backfill", ShowAsync).Needs(Right.See)
             .Describe("showBackfill", "Returns the progress of the job's current backfill, or of its last one if none is in progress.")
-            .Answers(200, "Backfill")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound);
+            .Returns(200, "Backfill")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound);
         api.MapDelete("/jobs/{name}/backfill", CancelAsync).Needs(Right.Operate)
             .Describe("cancelBackfill", "Cancels the backfill. No more executions start, and running ones continue.")
-            .Answers(200, "Backfill")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound, ProblemKind.Refused);
+            .Returns(200, "Backfill")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> BeginAsync(HttpContext http, string name, BackfillService backfills, IDcronClient client)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
-        var asked = BackfillRequest.Read(body.Root);
-        if (asked.Problems.Count > 0) return ApiProblem.InvalidDocument(asked.Problems);
+        var request = BackfillRequest.Read(body.Root);
+        if (request.Problems.Count > 0) return ApiProblem.InvalidDocument(request.Problems);
 
-        var plan = await backfills.BeginAsync(job, asked.From, asked.To, asked.MaxParallel, asked.DryRun, http.RequestAborted);
-        return asked.DryRun
-            ? JsonAnswer.Of(plan.ToResponse())
-            : await AnswerAsync(http, client, job, StatusCodes.Status202Accepted, plan);
+        var plan = await backfills.BeginAsync(job, request.From, request.To, request.MaxParallel, request.DryRun, http.RequestAborted);
+        return request.DryRun
+            ? JsonReply.Create(plan.ToResponse())
+            : await RespondWithBackfillAsync(http, client, job, StatusCodes.Status202Accepted, plan);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         var view = await client.FindJobAsync(job, http.RequestAborted);
         if (view is null) return ApiProblem.NotFound(job);
-        return view.Backfill is { } backfill ? JsonAnswer.Of(backfill.ToResponse()) : None(job);
+        return view.Backfill is { } backfill ? JsonReply.Create(backfill.ToResponse()) : BackfillNotFound(job);
     }
 
     private static async Task<IResult> CancelAsync(HttpContext http, string name, IDcronClient client)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var reply = await client.SendAsync(new JobCommand.CancelBackfill(job), http.RequestAborted);
-        return reply is JobReply.Accepted ? await AnswerAsync(http, client, job, StatusCodes.Status200OK, plan: null) : JobsApi.Refusal(reply);
+        return reply is JobReply.Accepted ? await RespondWithBackfillAsync(http, client, job, StatusCodes.Status200OK, plan: null) : JobsApi.ToProblemOrThrow(reply);
     }
 
-    private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobId job, int status, BackfillPlan? plan) =>
+    private static async Task<IResult> RespondWithBackfillAsync(HttpContext http, IDcronClient client, JobId job, int status, BackfillPlan? plan) =>
         await client.FindJobAsync(job, http.RequestAborted) is { Backfill: { } backfill }
-            ? JsonAnswer.Of(backfill.ToResponse(plan), status)
-            : None(job);
+            ? JsonReply.Create(backfill.ToResponse(plan), status)
+            : BackfillNotFound(job);
 
-    private static ApiProblem None(JobId job) => new(ProblemKind.BackfillNotFound, $"No backfill found for job '{job}'.");
+    private static ApiProblem BackfillNotFound(JobId job) => new(ProblemKind.BackfillNotFound, $"No backfill found for job '{job}'.");
 }

@@ -8,7 +8,7 @@ namespace Dcron.Api.Native;
 internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, int MaxParallel, bool DryRun, IReadOnlyList<Problem> Problems)
 {
     private const int MaxProblems = 20;
-    private static readonly string[] Known = ["from", "to", "maxParallel", "dryRun"];
+    private static readonly string[] KnownFields = ["from", "to", "maxParallel", "dryRun"];
 
     public static BackfillRequest Read(JsonElement root)
     {
@@ -16,27 +16,27 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
         Dictionary<string, JsonElement> members = [];
         foreach (var member in root.EnumerateObject())
         {
-            if (NameOf(member) is not { } name) problems.Add(new Problem("", "contains invalid Unicode"));
-            else if (!Known.Contains(name)) problems.Add(new Problem(Excerpt.Of(name), "is not a known field; " + Remedy(name)));
+            if (GetNameOrNull(member) is not { } name) problems.Add(new Problem("", "contains invalid Unicode"));
+            else if (!KnownFields.Contains(name)) problems.Add(new Problem(Excerpt.Shorten(name), "is not a known field; " + SuggestField(name)));
             else if (!members.TryAdd(name, member.Value)) problems.Add(new Problem(name, "is specified twice; remove one"));
             if (problems.Count == MaxProblems) break;
         }
 
-        var (from, to) = (Time(members, "from", problems), Time(members, "to", problems));
+        var (from, to) = (ReadTime(members, "from", problems), ReadTime(members, "to", problems));
         if (problems.Count == 0 && from > to) problems.Add(new Problem("from", "must not be after 'to'"));
-        return new BackfillRequest(from, to, Parallel(members, problems), DryRunOf(members, problems), problems);
+        return new BackfillRequest(from, to, ReadMaxParallel(members, problems), ReadDryRun(members, problems), problems);
     }
 
-    private static DateTimeOffset Time(Dictionary<string, JsonElement> members, string name, List<Problem> problems)
+    private static DateTimeOffset ReadTime(Dictionary<string, JsonElement> members, string name, List<Problem> problems)
     {
         const string example = "2026-11-24T07:00:00Z";
         if (!members.TryGetValue(name, out var value) || value.ValueKind == JsonValueKind.Null) problems.Add(new Problem(name, "is missing", example));
-        else if (value.ValueKind == JsonValueKind.String && Instants.TryParseNear(TextOf(value), out var time)) return time;
+        else if (value.ValueKind == JsonValueKind.String && Instants.TryParseInSafeRange(GetStringOrEmpty(value), out var time)) return time;
         else problems.Add(new Problem(name, "must be an RFC 3339 time between 1970 and 9000", example));
         return default;
     }
 
-    private static int Parallel(Dictionary<string, JsonElement> members, List<Problem> problems)
+    private static int ReadMaxParallel(Dictionary<string, JsonElement> members, List<Problem> problems)
     {
         if (!members.TryGetValue("maxParallel", out var value) || value.ValueKind == JsonValueKind.Null) return 1;
         if (value.ValueKind == JsonValueKind.Number && value.TryGetInt32(out var number) && number is >= 1 and <= Backfill.ParallelLimit) return number;
@@ -44,7 +44,7 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
         return 1;
     }
 
-    private static bool DryRunOf(Dictionary<string, JsonElement> members, List<Problem> problems)
+    private static bool ReadDryRun(Dictionary<string, JsonElement> members, List<Problem> problems)
     {
         if (!members.TryGetValue("dryRun", out var value) || value.ValueKind is JsonValueKind.Null or JsonValueKind.False) return false;
         if (value.ValueKind == JsonValueKind.True) return true;
@@ -52,11 +52,11 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
         return false;
     }
 
-    private static string Remedy(string name) =>
-        NearestWord.Of(name, Known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", Known)}";
+    private static string SuggestField(string name) =>
+        NearestWord.Find(name, KnownFields) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", KnownFields)}";
 
     // An unpaired surrogate is detected only when the string is decoded.
-    private static string TextOf(JsonElement value)
+    private static string GetStringOrEmpty(JsonElement value)
     {
         try
         {
@@ -68,7 +68,7 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
         }
     }
 
-    private static string? NameOf(JsonProperty member)
+    private static string? GetNameOrNull(JsonProperty member)
     {
         try
         {

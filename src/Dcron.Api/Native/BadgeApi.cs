@@ -21,41 +21,41 @@ internal static class BadgeApi
     {
         api.MapGet("/badge", ShowAsync).Needs(Right.See)
             .Describe("showBadge", "Returns a status badge that shows how many jobs are failing.")
-            .Takes(NightApi.Label)
-            .Answers(200, "Badge", type: Svg);
-        api.MapGet("/badge:public", ShowPublicAsync).Open()
+            .WithParameters(RunReportApi.Label)
+            .Returns(200, "Badge", type: Svg);
+        api.MapGet("/badge:public", ShowPublicAsync).WithoutAuthentication()
             .Describe("showPublicBadge",
                 "Returns the status badge without authentication, for labels in `dcron.http.public-badges`. Any other badge reads \"not public\".")
-            .Takes(NightApi.Label)
-            .Answers(200, "Badge", type: Svg);
+            .WithParameters(RunReportApi.Label)
+            .Returns(200, "Badge", type: Svg);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, CallerContext access, CallerViews sights, HealthReader reader)
     {
         var query = new QueryReader(http.Request, "label");
-        var label = NightApi.ReadLabel(query);
+        var label = RunReportApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
-        return await DrawAsync(label, access.Demand(Right.See), sights, reader, http.RequestAborted);
+        return await DrawStatusAsync(label, access.Demand(Right.See), sights, reader, http.RequestAborted);
     }
 
-    private static async Task<IResult> DrawAsync(JobLabel? label, Caller caller, CallerViews sights, HealthReader reader, CancellationToken cancel)
+    private static async Task<IResult> DrawStatusAsync(JobLabel? label, Caller caller, CallerViews sights, HealthReader reader, CancellationToken cancel)
     {
-        var (sight, others) = (sights.Of(caller), (await reader.ReadAsync(caller, cancel)).BesidesJobs(isOfLabel: label is not null));
-        if (others is [{ Severity: Severity.Critical } first, ..])
+        var (view, findings) = (sights.GetView(caller), (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null));
+        if (findings is [{ Severity: Severity.Critical } first, ..])
         {
-            var isSilent = others.Any(one => one.Code == "no-response");
-            return isSilent ? Draw(label, "no scheduler", Amber) : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
+            var isUnresponsive = findings.Any(one => one.Code == "no-response");
+            return isUnresponsive ? Draw(label, "no scheduler", Amber) : Draw(label, first.Check == "work" ? "stalled" : "unhealthy", Red);
         }
 
-        var jobs = (await sight.Jobs.FreshAsync(cancel)).Jobs.Where(job => label?.IsOn(job.Definition) != false);
-        var health = JobsHealth.Of(jobs, await sight.Warner.ReadBlockersAsync(cancel));
+        var jobs = (await view.Jobs.FreshAsync(cancel)).Jobs.Where(job => label?.IsSetOn(job.Definition) != false);
+        var health = JobsHealth.Evaluate(jobs, await view.Warner.ReadBlockersAsync(cancel));
         return health switch
         {
             { Failing: [{ IsUnreported: true }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", Amber),
             { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", Red),
-            _ when !others.IsEmpty => Draw(label, "degraded", Amber),
-            { Well: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
-            _ => Draw(label, $"{health.Well:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""), "#167a3b"),
+            _ when !findings.IsEmpty => Draw(label, "degraded", Amber),
+            { Healthy: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
+            _ => Draw(label, $"{health.Healthy:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""), "#167a3b"),
         };
     }
 
@@ -63,16 +63,16 @@ internal static class BadgeApi
     private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, HealthReader reader)
     {
         var query = new QueryReader(http.Request, "label");
-        var label = NightApi.ReadLabel(query);
+        var label = RunReportApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString())) return Draw(null, "not public", Grey);
-        return await DrawAsync(label, Caller.Anybody with { Role = Role.Viewer, Labels = [asked] }, sights, reader, http.RequestAborted);
+        return await DrawStatusAsync(label, Caller.Anonymous with { Role = Role.Viewer, Labels = [asked] }, sights, reader, http.RequestAborted);
     }
 
     private static IResult Draw(JobLabel? label, string state, string colour)
     {
-        var name = XmlText.ReplaceInvalid(Excerpt.Of(OutputLines.Plain(label?.ToString() ?? "jobs")));
-        var (left, right, text) = (Width(name), Width(state), WebUtility.HtmlEncode(name));
+        var name = XmlText.ReplaceInvalid(Excerpt.Shorten(OutputLines.StripControlSequences(label?.ToString() ?? "jobs")));
+        var (left, right, text) = (EstimateWidth(name), EstimateWidth(state), WebUtility.HtmlEncode(name));
         return Results.Text(
             $"""
             <svg xmlns="http://www.w3.org/2000/svg" width="{left + right}" height="20" role="img"><title>{text}: {state}</title>
@@ -85,7 +85,7 @@ internal static class BadgeApi
     }
 
     // Approximates Verdana's character widths. The textLength attribute corrects the difference.
-    private static int Width(string text)
+    private static int EstimateWidth(string text)
     {
         const int padding = 14;
         return padding + text.Sum(c => c switch

@@ -15,66 +15,66 @@ internal static class ChangesApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/changes", MakeAsync).Needs(Right.Operate)
+        api.MapPost("/changes", ApplyAsync).Needs(Right.Operate)
             .Describe("makeChange", """
                 Makes a change that can be undone: edits, pauses, resumes, deletes or spreads many jobs, saves a calendar, or drains a node. Returns
                 when the change is complete. The change continues if the client disconnects. A failure for one job does not affect the others, so
                 check `state` and `refused`.
                 """)
-            .Takes(DryRun)
-            .Body("ChangeRequest")
-            .Answers(200, "Forecast", "With `dryRun`.")
-            .Answers(201, "MadeChange")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.Refused);
+            .WithParameters(DryRun)
+            .WithBody("ChangeRequest")
+            .Returns(200, "Forecast", "With `dryRun`.")
+            .Returns(201, "MadeChange")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.Refused);
         api.MapGet("/changes", ListAsync).Needs(Right.Operate)
             .Describe("listChanges", """
                 Lists the cluster's recent changes, newest first. These were made through any interface, by callers with no more permissions than
                 the current caller. Each lists at most 50 items in `refused` and `leftOut`.
                 """)
-            .AnswersList("MadeChange");
+            .ReturnsList("MadeChange");
         api.MapPost("/changes/{id}/undo", UndoAsync).Needs(Right.Operate)
             .Describe("undoChange", """
                 Reverts a change, except for fields that have been modified since. Repeat the request to retry the remaining items. The `id` `latest`
                 is the caller's newest change that is not fully undone.
                 """)
-            .Takes(DryRun)
-            .Answers(200, "Forecast", "With `dryRun`.")
-            .Answers(201, "MadeChange")
-            .Refuses(ProblemKind.ChangeNotFound, ProblemKind.Refused);
+            .WithParameters(DryRun)
+            .Returns(200, "Forecast", "With `dryRun`.")
+            .Returns(201, "MadeChange")
+            .ReturnsProblems(ProblemKind.ChangeNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, UndoService undo) =>
-        QueryReader.RefuseAny(http.Request)
-        ?? JsonAnswer.List((await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse()));
+        QueryReader.ValidateNoParameters(http.Request)
+        ?? JsonReply.List((await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse()));
 
-    private static async Task<IResult> MakeAsync(HttpContext http, ChangeService service, TimeProvider clock)
+    private static async Task<IResult> ApplyAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
         var (query, cancel) = (new QueryReader(http.Request, "dryRun"), http.RequestAborted);
-        var isDry = query.Flag("dryRun");
+        var dryRun = query.GetFlag("dryRun");
         if (query.Refusal is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
-        if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var asked, out var problems)) return ApiProblem.InvalidDocument(problems);
+        if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var request, out var problems)) return ApiProblem.InvalidDocument(problems);
 
-        var (proposal, spread) = await service.ProposeAsync(asked, cancel);
-        if (!isDry) return await EndAsync(service.Make(proposal, asked.By, asked.Fingerprint), cancel);
-        var (foreseen, impacts) = await service.ForeseeAsync(proposal, cancel);
-        return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread, undoes: null));
+        var (proposal, spread) = await service.ProposeAsync(request, cancel);
+        if (!dryRun) return await RespondWhenCompleteAsync(service.Start(proposal, request.By, request.Fingerprint), cancel);
+        var (foreseen, impacts) = await service.PreviewAsync(proposal, cancel);
+        return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread, undoes: null));
     }
 
     private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service, UndoService undo)
     {
         var query = new QueryReader(http.Request, "dryRun");
-        var isDry = query.Flag("dryRun");
+        var dryRun = query.GetFlag("dryRun");
         if (query.Refusal is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var cancel = http.RequestAborted;
-        if (!isDry) return await EndAsync(await undo.UndoAsync(id, cancel), cancel);
+        if (!dryRun) return await RespondWhenCompleteAsync(await undo.UndoAsync(id, cancel), cancel);
         var change = await undo.FindAsync(id, cancel);
-        var (foreseen, impacts) = await service.ForeseeAsync(await undo.ProposeAsync(change, cancel), cancel);
-        return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread: null, change));
+        var (foreseen, impacts) = await service.PreviewAsync(await undo.ProposeAsync(change, cancel), cancel);
+        return JsonReply.Create(ChangeResponses.ToForecast(foreseen, impacts, spread: null, change));
     }
 
-    private static async Task<IResult> EndAsync(RunningChange change, CancellationToken cancel) =>
-        JsonAnswer.Of((await change.Ended.WaitAsync(cancel)).ToResponse(), StatusCodes.Status201Created);
+    private static async Task<IResult> RespondWhenCompleteAsync(RunningChange change, CancellationToken cancel) =>
+        JsonReply.Create((await change.Completion.WaitAsync(cancel)).ToResponse(), StatusCodes.Status201Created);
 }

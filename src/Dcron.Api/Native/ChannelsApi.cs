@@ -19,35 +19,35 @@ internal static class ChannelsApi
     {
         api.MapGet("/channels", ListAsync).Needs(Right.SeeAll)
             .Describe("listChannels", "Lists the managed notification channels and those in configuration files, by name.")
-            .AnswersList("Channel");
+            .ReturnsList("Channel");
         api.MapPut("/channels/{name}", PutAsync).Needs(Right.Administer)
             .Describe("putChannel", $"""
                 Creates or replaces a managed notification channel. An omitted credential is kept, unless the URL or the mail server changes. An empty
                 one is removed. A cluster can have up to {ChannelRules.MaxChannels} managed channels.
                 """)
-            .Body("ChannelDocument")
-            .Answers(200, "ChannelSaved")
-            .Answers(201, "ChannelSaved", "The channel was created.")
-            .Refuses(ProblemKind.ClusterRefused);
+            .WithBody("ChannelDocument")
+            .Returns(200, "ChannelSaved")
+            .Returns(201, "ChannelSaved", "The channel was created.")
+            .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/channels/{name}", ShowAsync).Needs(Right.SeeAll)
             .Describe("showChannel", "Returns a notification channel, without its credentials.")
-            .Answers(200, "Channel")
-            .Refuses(ProblemKind.ChannelNotFound);
+            .Returns(200, "Channel")
+            .ReturnsProblems(ProblemKind.ChannelNotFound);
         api.MapDelete("/channels/{name}", DeleteAsync).Needs(Right.Administer)
             .Describe("deleteChannel", "Deletes a managed notification channel. Its pending notifications are not sent.")
-            .Answers(200, "JobDeleted")
-            .Refuses(ProblemKind.ChannelNotFound, ProblemKind.ClusterRefused);
+            .Returns(200, "JobDeleted")
+            .ReturnsProblems(ProblemKind.ChannelNotFound, ProblemKind.ClusterRefused);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, ChannelService service) =>
-        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
+        QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.List((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, ChannelService service) =>
-        Refuse(http, name) is { } refusal ? refusal : JsonAnswer.Of(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
+        ValidateRequest(http, name) is { } refusal ? refusal : JsonReply.Create(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, ChannelService service)
     {
-        if (Refuse(http, name) is { } refusal) return refusal;
+        if (ValidateRequest(http, name) is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
         var values = ChannelDocument.Read(body.Root, out var problems);
@@ -56,19 +56,19 @@ internal static class ChannelsApi
         var saved = await service.PutAsync(name, values, revision: null, http.RequestAborted);
         var created = saved.Change == JobChange.Created;
         if (created) http.Response.Headers.Location = $"{http.Request.PathBase}/api/channels/{name}";
-        var response = new ChannelSavedResponse(saved.Change.Word(), ToResponse(saved.Channel), saved.Unreached);
-        return JsonAnswer.Of(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        var response = new ChannelSavedResponse(saved.Change.ToApiName(), ToResponse(saved.Channel), saved.Unreached);
+        return JsonReply.Create(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     private static async Task<IResult> DeleteAsync(HttpContext http, string name, ChannelService service)
     {
-        if (Refuse(http, name) is { } refusal) return refusal;
+        if (ValidateRequest(http, name) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
-        return JsonAnswer.Of(new JobDeletedResponse(name, await service.DeleteAsync(name, http.RequestAborted), Warnings: []));
+        return JsonReply.Create(new JobDeletedResponse(name, await service.DeleteAsync(name, http.RequestAborted), Warnings: []));
     }
 
-    private static ApiProblem? Refuse(HttpContext http, string name) =>
-        ChannelRules.IsName(name) ? QueryReader.RefuseAny(http.Request) : ApiProblem.InvalidChannelName(name);
+    private static ApiProblem? ValidateRequest(HttpContext http, string name) =>
+        ChannelRules.IsValidName(name) ? QueryReader.ValidateNoParameters(http.Request) : ApiProblem.InvalidChannelName(name);
 
     private static ChannelResponse ToResponse(ChannelInfo info)
     {

@@ -13,7 +13,7 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that list and restore deleted jobs.</summary>
 internal static class DeletedJobsApi
 {
-    private const string List = "deleted jobs";
+    private const string CursorScope = "deleted jobs";
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -23,32 +23,32 @@ internal static class DeletedJobsApi
                 deleted more than once, only the last job is kept. Ephemeral jobs are not kept. If deleted definitions exceed 16 MiB in one partition,
                 the oldest are purged early.
                 """)
-            .Takes(Parameter.Limit, Parameter.Cursor)
-            .AnswersList("DeletedJob");
+            .WithParameters(Parameter.Limit, Parameter.Cursor)
+            .ReturnsList("DeletedJob");
         api.MapPost("/jobs/{name}/restore", RestoreAsync).Needs(Right.Edit)
             .Describe("restoreJob", """
                 Restores a deleted job with its definition, its own pause, its last outcomes and its revisions. Due times that passed while it was
                 deleted are not run. Rejected if another job has since been created with the same name.
                 """)
-            .Answers(200, "Job", "The job already exists.")
-            .Answers(201, "Job")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+            .Returns(200, "Job", "The job already exists.")
+            .Returns(201, "Job")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
         var query = new QueryReader(http.Request, "limit", "cursor");
-        var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        var place = query.Place(List);
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        var position = query.GetCursorPosition(CursorScope);
         if (query.Refusal is { } refusal) return refusal;
 
-        var page = await client.ListDeletedAsync(place is null ? null : JobId.Of(place), limit, http.RequestAborted);
-        return JsonAnswer.List(page.Items.Select(job => job.ToResponse()), page.Next is null ? null : Cursor.Write(List, page.Next));
+        var page = await client.ListDeletedAsync(position is null ? null : JobId.Of(position), limit, http.RequestAborted);
+        return JsonReply.List(page.Items.Select(job => job.ToResponse()), page.Next is null ? null : Cursor.Write(CursorScope, page.Next));
     }
 
     private static async Task<IResult> RestoreAsync(HttpContext http, string name, JobService jobs, IDcronClient client, JobWarner warner)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
 
         return await jobs.RestoreAsync(job, http.RequestAborted) switch
@@ -59,7 +59,7 @@ internal static class DeletedJobsApi
             JobReply.Changed => new ApiProblem(
                 ProblemKind.Refused,
                 $"Another job named '{job}' now exists. To replace it, get the deleted job's definition from GET /api/jobs:deleted and PUT it."),
-            var reply => await JobsApi.AnswerAsync(http, client, warner, job, reply),
+            var reply => await JobsApi.RespondWithJobAsync(http, client, warner, job, reply),
         };
     }
 }

@@ -8,12 +8,12 @@ namespace Dcron.Api.Native;
 /// <summary>Draining and undraining nodes.</summary>
 internal static class DrainsApi
 {
-    private static readonly TimeSpan LongestWait = TimeSpan.FromHours(24);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromHours(24);
 
     public static async Task<IResult> DrainAsync(HttpContext http, string name, NodeService nodes, TimeProvider clock, IHostApplicationLifetime lifetime)
     {
         var query = new QueryReader(http.Request, "wait");
-        var wait = query.DurationUpTo("wait", LongestWait);
+        var wait = query.GetDurationUpTo("wait", MaxWait);
         if (query.Refusal is { } refusal) return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
@@ -22,15 +22,15 @@ internal static class DrainsApi
         var until = clock.GetUtcNow() + wait;
         var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);
         var left = await nodes.WaitUntilEmptyAsync(name, until, stop.Token);
-        return JsonAnswer.Of(new NodeDrainedResponse(
-            name, answer.Change.Word(), answer.Drain?.ToResponse(), left?.Running, left?.Queued, left?.Armed, left is { IsEmpty: true }, tied?.Names()));
+        return JsonReply.Create(new NodeDrainedResponse(
+            name, answer.Change.ToApiName(), answer.Drain?.ToResponse(), left?.Running, left?.Queued, left?.Armed, left is { IsEmpty: true }, tied?.Names()));
     }
 
     public static async Task<IResult> UndrainAsync(HttpContext http, string name, NodeService nodes)
     {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var answer = await nodes.UndrainAsync(name, http.RequestAborted);
-        return JsonAnswer.Of(new NodeUndrainedResponse(name, answer.Change.Word()));
+        return JsonReply.Create(new NodeUndrainedResponse(name, answer.Change.ToApiName()));
     }
 }

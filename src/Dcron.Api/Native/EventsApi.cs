@@ -13,41 +13,41 @@ internal static class EventsApi
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/events", Watch).DisableRateLimiting().Needs(Right.See)
             .Describe("watchEvents", "Streams events as they happen. Events can be missed, so read authoritative state from the other endpoints.")
-            .Takes(
-                Parameter.OfText("type", $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
-                Parameter.OfText("job", "Filter by job.", "backup"),
+            .WithParameters(
+                Parameter.FreeText("type", $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
+                Parameter.FreeText("job", "Filter by job.", "backup"),
                 Parameter.Header("Last-Event-ID", "Resume after this event.", "5f0c21aa-4711"))
-            .Answers(200, "EventStream", type: "text/event-stream");
+            .Returns(200, "EventStream", type: "text/event-stream");
 
     private static IResult Watch(HttpContext http, CallerContext access, UpdateRing ring, TimeProvider clock, IHostApplicationLifetime lifetime)
     {
         var query = new QueryReader(http.Request, "type", "job");
-        var types = TypesOf(query);
-        var job = JobOf(query);
+        var types = ReadTypes(query);
+        var job = ReadJob(query);
         if (query.Refusal is { } refusal) return refusal;
-        var seen = access.Demand(Right.See).IsLimited ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices) : null;
-        return new EventStream(ring, clock, new EventFilter(types, job), seen, lifetime.ApplicationStopping);
+        var visible = access.Demand(Right.See).IsLimitedToLabels ? ActivatorUtilities.CreateInstance<VisibleUpdates>(http.RequestServices) : null;
+        return new EventStream(ring, clock, new EventFilter(types, job), visible, lifetime.ApplicationStopping);
     }
 
-    private static IReadOnlyCollection<string>? TypesOf(QueryReader query)
+    private static IReadOnlyCollection<string>? ReadTypes(QueryReader query)
     {
-        if (query.Text("type") is not { } text) return null;
+        if (query.GetText("type") is not { } text) return null;
         var types = text.Split(',', StringSplitOptions.TrimEntries);
         foreach (var type in types)
         {
             if (UpdateJson.Types.Contains(type)) continue;
-            var remedy = NearestWord.Of(type, UpdateJson.Types) is { } near ? $"did you mean '{near}'?" : "valid types: " + string.Join(", ", UpdateJson.Types);
-            query.Wrong("type", $"must be a comma-separated list of event types, not '{Excerpt.Of(type)}'; {remedy}", "attempt-started,attempt-finished");
+            var remedy = NearestWord.Find(type, UpdateJson.Types) is { } near ? $"did you mean '{near}'?" : "valid types: " + string.Join(", ", UpdateJson.Types);
+            query.AddError("type", $"must be a comma-separated list of event types, not '{Excerpt.Shorten(type)}'; {remedy}", "attempt-started,attempt-finished");
         }
 
         return types;
     }
 
-    private static JobId? JobOf(QueryReader query)
+    private static JobId? ReadJob(QueryReader query)
     {
-        if (query.Text("job") is not { } text) return null;
+        if (query.GetText("job") is not { } text) return null;
         if (JobId.TryOf(text, out var job)) return job;
-        query.Wrong("job", "must be " + JobId.WhyNot(text), "nightly-backup");
+        query.AddError("job", "must be " + JobId.WhyInvalid(text), "nightly-backup");
         return null;
     }
 }
@@ -55,12 +55,12 @@ internal static class EventsApi
 /// <summary>Selects the updates that a client subscribed to. A null criterion matches everything.</summary>
 internal sealed record EventFilter(IReadOnlyCollection<string>? Types, JobId? Job)
 {
-    public bool Takes(NumberedUpdate one) =>
+    public bool Matches(NumberedUpdate one) =>
         (Types is null || Types.Contains(UpdateJson.TypeOf(one.Update))) && (Job is null || UpdateJson.JobOf(one.Update) == Job);
 }
 
 /// <summary>A position in the event stream, sent as <c>id:</c> and returned in <c>Last-Event-ID</c>.</summary>
-internal static class EventPlace
+internal static class EventPosition
 {
     public static string Write(string generation, long number) => string.Create(CultureInfo.InvariantCulture, $"{generation}-{number}");
 

@@ -14,9 +14,9 @@ internal static class ExecutionsApi
     private static readonly TimeSpan DefaultWindow = TimeSpan.FromHours(24);
 
     // Short enough that a job due every second stays under the accounting limit.
-    private static readonly TimeSpan BusyWindow = TimeSpan.FromHours(2);
+    private static readonly TimeSpan FallbackWindow = TimeSpan.FromHours(2);
 
-    internal static readonly string TooMuch =
+    internal static readonly string RangeTooLongMessage =
         $"the time range is too long for one response (at most {Accounting.MaxEntries} due times, fewer if each ran on many nodes); request a shorter range";
 
     public static void Map(IEndpointRouteBuilder api)
@@ -26,36 +26,36 @@ internal static class ExecutionsApi
                 Lists the job's executions without output, newest due time first, including unfinished ones. Executions of a deleted job remain
                 available until they are trimmed from the history.
                 """)
-            .Takes(Parameter.Limit, Parameter.Cursor)
-            .AnswersList("Execution")
-            .Refuses(ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}/accounting", AccountAsync).Needs(Right.See)
+            .WithParameters(Parameter.Limit, Parameter.Cursor)
+            .ReturnsList("Execution")
+            .ReturnsProblems(ProblemKind.JobNotFound);
+        api.MapGet("/jobs/{name}/accounting", ListAccountingAsync).Needs(Right.See)
             .Describe("accountForJob", """
                 Returns the outcome of each due time, oldest first. Manual runs have no due time and are not included. Due times before the job's last
                 change come from the history alone; later ones also come from the schedule. One request covers at most 10,000 due times, or fewer if
                 each ran on many nodes. A longer time range is rejected.
                 """)
-            .Takes(
+            .WithParameters(
                 Parameter.Time("from", "Start of the time range, inclusive. Defaults to 24 hours before `to`, or to 2 hours if 24 hours contain too "
                     + "many due times.", "2026-11-23T00:00:00Z"),
                 Parameter.Time("to", "End of the time range, inclusive. Defaults to now.", "2035-11-25T00:00:00Z"))
-            .AnswersList("AccountingEntry")
-            .Refuses(ProblemKind.JobNotFound);
+            .ReturnsList("AccountingEntry")
+            .ReturnsProblems(ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}/why", WhyApi.ShowAsync).Needs(Right.See)
             .Describe("explainJob", """
                 Explains why the job did or did not run. Covers the last 20 due times by default, those between `from` and `to`, or the one at `at`.
                 If nothing was due at `at`, it covers the nearest due times before and after.
                 """)
-            .Takes(
+            .WithParameters(
                 Parameter.Time("at", "A single point in time. Cannot be combined with `from` or `to`.", "2026-11-24T03:00:00Z"),
                 Parameter.Time("from", "Start of the time range, inclusive.", "2026-11-23T00:00:00Z"),
                 Parameter.Time("to", "End of the time range, inclusive. Defaults to now.", "2035-11-25T00:00:00Z"))
-            .Answers(200, "Why")
-            .Refuses(ProblemKind.JobNotFound);
+            .Returns(200, "Why")
+            .ReturnsProblems(ProblemKind.JobNotFound);
         api.MapGet("/executions/{id}", ShowAsync).Needs(Right.See)
             .Describe("showExecution", "Returns an execution with its recorded output.")
-            .Answers(200, "Execution")
-            .Refuses(ProblemKind.ExecutionNotFound);
+            .Returns(200, "Execution")
+            .ReturnsProblems(ProblemKind.ExecutionNotFound);
         api.MapGet("/executions/{id}/output", OutputApi.ReadAsync).DisableRateLimiting().Needs(Right.See)
             .Describe("readOutput", """
                 Returns an attempt's output as text, or as resumable server-sent events with `Accept: text/event-stream`. `X-Dcron-Attempt` identifies
@@ -65,16 +65,16 @@ internal static class ExecutionsApi
                 When resuming after a lost connection, specify `node` and `attempt`, or you may get the output of a retry instead. `offset` is
                 approximate for recorded output that was not valid UTF-8.
                 """)
-            .Takes(
+            .WithParameters(
                 Parameter.Flag("follow", "Stream the output until the attempt finishes. By default, only the output so far is returned."),
-                Parameter.OfText("node", "Filter attempts by node.", "a"),
+                Parameter.FreeText("node", "Filter attempts by node.", "a"),
                 Parameter.Number("attempt",
                     "Filter by attempt number. Defaults to the most recently started matching attempt.", otherwise: null, 1, int.MaxValue),
                 Parameter.Number("offset", "Start at this byte offset in the output.", 0, 0, null),
                 Parameter.Header("Last-Event-ID", "Resume after this event. Equivalent to `offset`.", "4"))
-            .Answers(200, "OutputText", type: "text/plain")
-            .Answers(200, "OutputEvents", type: "text/event-stream")
-            .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
+            .Returns(200, "OutputText", type: "text/plain")
+            .Returns(200, "OutputEvents", type: "text/event-stream")
+            .ReturnsProblems(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
         OutputDeletionApi.Map(api);
         api.MapPost("/executions/{id}/mark-succeeded", RunsApi.MarkAsync).Needs(Right.Operate)
             .Describe("markSucceeded", """
@@ -82,9 +82,9 @@ internal static class ExecutionsApi
                 in the history. The mark is a further execution with the outcome `Skipped` and `marked: true`. Rejected if the due time is running or
                 has succeeded. Returns once the mark is stored durably. The request is safe to repeat. Needs storage format 3.
                 """)
-            .Body("MarkRequest")
-            .Answers(200, "Marked")
-            .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
+            .WithBody("MarkRequest")
+            .Returns(200, "Marked")
+            .ReturnsProblems(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
 
         api.MapPost("/executions/{id}/kill", RunsApi.KillAsync).Needs(Right.Operate)
             .Describe("killExecution", """
@@ -92,50 +92,50 @@ internal static class ExecutionsApi
                 Pending attempts do not start, and there are no retries. Returns once the kill is stored durably. The outcome becomes `Cancelled` when
                 every node has stopped it. Rejected if the execution has already finished. The request is safe to repeat.
                 """)
-            .MayHaveBody("KillRequest")
-            .Answers(202, "Killed")
-            .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
+            .WithOptionalBody("KillRequest")
+            .Returns(202, "Killed")
+            .ReturnsProblems(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, string name, IDcronClient client)
     {
-        if (PathNames.Refuse(name, out JobId job) is { } badName) return badName;
+        if (PathNames.Validate(name, out JobId job) is { } badName) return badName;
         var list = "executions of " + job;
         var query = new QueryReader(http.Request, "limit", "cursor");
-        var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        var place = query.Place(list);
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        var position = query.GetCursorPosition(list);
         if (query.Refusal is { } refusal) return refusal;
 
-        var page = await client.ListExecutionsAsync(job, place, limit, http.RequestAborted);
+        var page = await client.ListExecutionsAsync(job, position, limit, http.RequestAborted);
         // A deleted job's history stays readable, so return 404 only if there is no history either.
-        if (page.Items.IsEmpty && place is null && await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
+        if (page.Items.IsEmpty && position is null && await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
         var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
-        return JsonAnswer.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
+        return JsonReply.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string id, IDcronClient client)
     {
-        if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
         var view = await client.FindExecutionAsync(execution, http.RequestAborted);
-        return view is null ? ApiProblem.NotFound(execution) : JsonAnswer.Of(view.ToResponse(withOutput: true));
+        return view is null ? ApiProblem.NotFound(execution) : JsonReply.Create(view.ToResponse(withOutput: true));
     }
 
-    private static async Task<IResult> AccountAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> ListAccountingAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
     {
-        if (PathNames.Refuse(name, out JobId job) is { } badName) return badName;
+        if (PathNames.Validate(name, out JobId job) is { } badName) return badName;
         var query = new QueryReader(http.Request, "from", "to");
-        var to = query.Time("to") ?? clock.GetUtcNow();
-        var asked = query.Time("from");
-        if (query.Refusal is null && asked > to) query.Wrong("from", "must not be after 'to', which defaults to now");
+        var to = query.GetTime("to") ?? clock.GetUtcNow();
+        var requestedFrom = query.GetTime("from");
+        if (query.Refusal is null && requestedFrom > to) query.AddError("from", "must not be after 'to', which defaults to now");
         if (query.Refusal is { } refusal) return refusal;
 
-        DateTimeOffset[] beginnings = asked is { } given ? [given] : [to - DefaultWindow, to - BusyWindow];
-        foreach (var from in beginnings)
+        DateTimeOffset[] rangeStarts = requestedFrom is { } given ? [given] : [to - DefaultWindow, to - FallbackWindow];
+        foreach (var from in rangeStarts)
         {
             try
             {
-                return await AnswerAsync(http, client, job, from, to);
+                return await ListAccountingInRangeAsync(http, client, job, from, to);
             }
             catch (TooManyDueTimesException)
             {
@@ -143,14 +143,14 @@ internal static class ExecutionsApi
             }
         }
 
-        query.Wrong("from", TooMuch);
+        query.AddError("from", RangeTooLongMessage);
         return query.Refusal!;
     }
 
-    private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobId job, DateTimeOffset from, DateTimeOffset to)
+    private static async Task<IResult> ListAccountingInRangeAsync(HttpContext http, IDcronClient client, JobId job, DateTimeOffset from, DateTimeOffset to)
     {
         // 'from' is inclusive in the API, but exclusive in the client method.
-        var entries = await client.AccountAsync(job, from.AddTicks(-1), to, http.RequestAborted);
-        return entries is { } found ? JsonAnswer.List(found.Select(entry => entry.ToResponse())) : ApiProblem.NotFound(job);
+        var entries = await client.ListDueTimeOutcomesAsync(job, from.AddTicks(-1), to, http.RequestAborted);
+        return entries is { } found ? JsonReply.List(found.Select(entry => entry.ToResponse())) : ApiProblem.NotFound(job);
     }
 }

@@ -16,35 +16,35 @@ internal static class HealthApi
 
     public static void Map(IEndpointRouteBuilder app)
     {
-        app.MapGet("/api/findings", FindingsAsync).Needs(Right.See)
+        app.MapGet("/api/findings", ListFindingsAsync).Needs(Right.See)
             .Describe("listFindings", "Returns the findings of all health checks. It responds even if no scheduler does.")
-            .Answers(200, "Findings");
-        app.MapMethods("/health/live", Methods, Live).Open()
+            .Returns(200, "Findings");
+        app.MapMethods("/health/live", Methods, CheckLiveness).WithoutAuthentication()
             .Describe("showLive", "Liveness probe. Succeeds as long as the process responds.")
-            .Answers(200, "Health");
-        app.MapMethods("/health/ready", Methods, ReadyAsync).Open()
+            .Returns(200, "Health");
+        app.MapMethods("/health/ready", Methods, CheckReadinessAsync).WithoutAuthentication()
             .Describe("showReady", """
                 Readiness probe. The node is ready if it is a cluster member, and the active scheduler responds within 2 s and can write to the
                 journal. Warnings do not affect readiness.
                 """)
-            .Answers(200, "Health")
-            .Answers(503, "Health", "The node is not ready. See `checks` for the reason.");
+            .Returns(200, "Health")
+            .Returns(503, "Health", "The node is not ready. See `checks` for the reason.");
     }
 
-    private static async Task<IResult> FindingsAsync(HttpContext http, HealthReader health, CallerContext access) =>
-        QueryReader.RefuseAny(http.Request) is { } refusal
+    private static async Task<IResult> ListFindingsAsync(HttpContext http, HealthReader health, CallerContext access) =>
+        QueryReader.ValidateNoParameters(http.Request) is { } refusal
             ? refusal
-            : JsonAnswer.Of((await health.ReadAsync(access.Demand(Right.See), http.RequestAborted)).ToResponse());
+            : JsonReply.Create((await health.ReadAsync(access.Demand(Right.See), http.RequestAborted)).ToResponse());
 
-    private static JsonAnswer Live() => JsonAnswer.Of(new HealthReport([]).ToReadiness(hasDetails: false));
+    private static JsonReply CheckLiveness() => JsonReply.Create(new HealthReport([]).ToReadiness(hasDetails: false));
 
-    private static async Task<IResult> ReadyAsync(HttpContext http, HealthReader health)
+    private static async Task<IResult> CheckReadinessAsync(HttpContext http, HealthReader health)
     {
-        var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadiness(await IsKnownAsync(http));
-        return JsonAnswer.Of(ready, ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
+        var ready = (await health.ProbeAsync(http.RequestAborted)).ToReadiness(await IsAuthenticatedAsync(http));
+        return JsonReply.Create(ready, ready.Status == "ok" ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
     }
 
-    private static async Task<bool> IsKnownAsync(HttpContext http)
+    private static async Task<bool> IsAuthenticatedAsync(HttpContext http)
     {
         try
         {

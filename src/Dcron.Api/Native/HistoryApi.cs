@@ -12,13 +12,13 @@ namespace Dcron.Api.Native;
 /// <summary>Endpoints that search the executions of all jobs and count them over time.</summary>
 internal static class HistoryApi
 {
-    private const string List = "executions";
+    private const string CursorScope = "executions";
 
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
     private static readonly TimeSpan DefaultStep = TimeSpan.FromMinutes(15);
-    private static readonly TimeSpan LongestStep = TimeSpan.FromDays(366);
+    private static readonly TimeSpan MaxStep = TimeSpan.FromDays(366);
     private static readonly string[] States = ["open", "ended"];
-    private static readonly string[] Triggers = [.. Enum.GetValues<Trigger>().Select(ExecutionResponses.Word)];
+    private static readonly string[] Triggers = [.. Enum.GetValues<Trigger>().Select(ExecutionResponses.ToApiName)];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -27,28 +27,28 @@ internal static class HistoryApi
                 Searches the executions of all jobs, without output. Unfinished executions come first, then finished ones, each sorted by newest due
                 time. A page may have fewer than `limit` items; continue until `next` is null.
                 """)
-            .Takes(
-                Parameter.Word("state", "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.", States),
-                Parameter.Words("outcome", "Filter by outcome. Can be repeated.", Enum.GetNames<Outcome>()),
-                Parameter.OfText("job", "Filter by job.", "backup"),
-                Parameter.OfText("node", "Only executions with an attempt on this node.", "a"),
-                Parameter.Word("trigger", "Filter by trigger.", Triggers),
+            .WithParameters(
+                Parameter.Choice("state", "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.", States),
+                Parameter.MultipleChoice("outcome", "Filter by outcome. Can be repeated.", Enum.GetNames<Outcome>()),
+                Parameter.FreeText("job", "Filter by job.", "backup"),
+                Parameter.FreeText("node", "Only executions with an attempt on this node.", "a"),
+                Parameter.Choice("trigger", "Filter by trigger.", Triggers),
                 Parameter.Time("from", "Earliest due time, inclusive. A backfilled execution has its original due time.", "2026-11-23T00:00:00Z"),
                 Parameter.Time("to", "Latest due time, inclusive.", "2026-11-25T00:00:00Z"),
                 Parameter.Limit,
                 Parameter.Cursor)
-            .AnswersList("Execution");
-        api.MapGet("/timeline", CountAsync).Needs(Right.See)
+            .ReturnsList("Execution");
+        api.MapGet("/timeline", ShowTimelineAsync).Needs(Right.See)
             .Describe("showTimeline", """
                 Returns the number of past executions and upcoming due times in equal time steps. An execution is counted once it has finished, in the
                 step in which it was due.
                 """)
-            .Takes(
+            .WithParameters(
                 Parameter.Time("from", "Start of the time range. Defaults to 12 hours ago.", "2026-11-24T00:00:00Z"),
                 Parameter.Time("to", "End of the time range. Defaults to a day after `from`.", "2026-11-25T00:00:00Z"),
-                Parameter.OfText("step", "The step length in whole seconds, at most `366d`. Defaults to `15m`. The range can have up to 2,000 steps.", "1h"),
-                Parameter.OfText("job", "Filter by job.", "backup"))
-            .Answers(200, "Timeline");
+                Parameter.FreeText("step", "The step length in whole seconds, at most `366d`. Defaults to `15m`. The range can have up to 2,000 steps.", "1h"),
+                Parameter.FreeText("job", "Filter by job.", "backup"))
+            .Returns(200, "Timeline");
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, ExecutionList executions)
@@ -56,44 +56,44 @@ internal static class HistoryApi
         var query = new QueryReader(http.Request, repeatable: ["outcome"], "job", "node", "trigger", "state", "from", "to", "limit", "cursor");
         var wanted = new ExecutionQuery
         {
-            Job = query.Job("job"),
-            Node = query.Text("node"),
-            Outcomes = [.. query.Words("outcome", Enum.GetNames<Outcome>()).Select(Enum.Parse<Outcome>)],
-            Trigger = query.Word("trigger", Triggers) is { } word ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.Word(t) == word) : null,
-            From = query.Time("from"),
-            To = query.Time("to"),
+            Job = query.GetJobId("job"),
+            Node = query.GetText("node"),
+            Outcomes = [.. query.GetChoices("outcome", Enum.GetNames<Outcome>()).Select(Enum.Parse<Outcome>)],
+            Trigger = query.GetChoice("trigger", Triggers) is { } word ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.ToApiName(t) == word) : null,
+            From = query.GetTime("from"),
+            To = query.GetTime("to"),
         };
-        var state = query.Word("state", States);
-        if (wanted.From > wanted.To) query.Wrong("from", "must not be after 'to'");
-        if (state == "open" && !wanted.Outcomes.IsEmpty) query.Wrong("outcome", "applies only to finished executions and cannot be combined with state=open");
-        var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        var state = query.GetChoice("state", States);
+        if (wanted.From > wanted.To) query.AddError("from", "must not be after 'to'");
+        if (state == "open" && !wanted.Outcomes.IsEmpty) query.AddError("outcome", "applies only to finished executions and cannot be combined with state=open");
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         // A cursor into the open executions is invalid for a list without them, so that list has its own scope.
-        var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + List : List;
-        var place = query.Place(list);
+        var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + CursorScope : CursorScope;
+        var position = query.GetCursorPosition(list);
         if (query.Refusal is { } refusal) return refusal;
 
-        var page = await executions.ReadAsync(wanted, open: state != "ended", ended: state != "open", place, limit, http.RequestAborted);
+        var page = await executions.ReadAsync(wanted, open: state != "ended", ended: state != "open", position, limit, http.RequestAborted);
         var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
-        return JsonAnswer.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
+        return JsonReply.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
-    private static async Task<IResult> CountAsync(HttpContext http, Timeline timeline, TimeProvider clock)
+    private static async Task<IResult> ShowTimelineAsync(HttpContext http, Timeline timeline, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "from", "to", "step", "job");
-        var step = query.Duration("step", DefaultStep, TimeSpan.FromSeconds(1));
-        if (step > LongestStep) query.Wrong("step", $"must be at most {DurationText.Format(LongestStep)}", "1d");
+        var step = query.GetDuration("step", DefaultStep, TimeSpan.FromSeconds(1));
+        if (step > MaxStep) query.AddError("step", $"must be at most {DurationText.Format(MaxStep)}", "1d");
         // Align to whole steps, so that a slightly later request gets the same buckets.
-        var from = query.Time("from") ?? Floor(query.Time("to") - Day ?? clock.GetUtcNow() - (Day / 2), step);
-        var to = query.Time("to") ?? from + Day;
-        var job = query.Job("job");
+        var from = query.GetTime("from") ?? Floor(query.GetTime("to") - Day ?? clock.GetUtcNow() - (Day / 2), step);
+        var to = query.GetTime("to") ?? from + Day;
+        var job = query.GetJobId("job");
         from = Floor(from, TimeSpan.FromSeconds(1));
-        if (query.Refusal is null && from >= to) query.Wrong("from", "must be before 'to'");
+        if (query.Refusal is null && from >= to) query.AddError("from", "must be before 'to'");
         else if (query.Refusal is null && (to - from).Ticks > step.Ticks * HistoryChart.MaxSteps)
-            query.Wrong("step", $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range", "1h");
+            query.AddError("step", $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range", "1h");
         if (query.Refusal is { } refusal) return refusal;
 
         var view = await timeline.ReadAsync(from, to, step, job, http.RequestAborted);
-        return JsonAnswer.Streamed(new TimelineResponse(DurationText.Format(view.Step), view.JobsLeftOut, [.. view.Steps.Select(ToResponse)], Next: null));
+        return JsonReply.Streamed(new TimelineResponse(DurationText.Format(view.Step), view.JobsLeftOut, [.. view.Steps.Select(ToResponse)], Next: null));
     }
 
     private static DateTimeOffset Floor(DateTimeOffset instant, TimeSpan step) => instant.AddTicks(-(instant.UtcTicks % step.Ticks));

@@ -10,36 +10,36 @@ namespace Dcron.Api.Native;
 internal static class JobReads
 {
     /// <summary>Seconds since the read model stopped receiving updates. Absent while it is current.</summary>
-    public const string StaleSeconds = "X-Dcron-Stale-Seconds";
+    public const string StaleSecondsHeader = "X-Dcron-Stale-Seconds";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SchedulerTimeout = TimeSpan.FromSeconds(1);
 
     /// <exception cref="SchedulerUnavailableException">This node has not received the job list since it started.</exception>
-    public static async Task<JobReadModel> AllAsync(HttpContext http, IJobProjection projection, TimeProvider clock)
+    public static async Task<JobReadModel> ReadAllAsync(HttpContext http, IJobProjection projection, TimeProvider clock)
     {
-        var picture = await projection.FreshAsync(http.RequestAborted);
-        if (picture.StaleSince is { } since) Say(http, clock.GetUtcNow() - since);
-        return picture;
+        var readModel = await projection.FreshAsync(http.RequestAborted);
+        if (readModel.StaleSince is { } since) SetStaleHeader(http, clock.GetUtcNow() - since);
+        return readModel;
     }
 
     /// <summary>Reads a job from the scheduler, because a client that is about to edit it needs the latest version. Falls back to the read model if the scheduler is slow. Only the scheduler can confirm that a job does not exist.</summary>
     /// <exception cref="SchedulerUnavailableException">The job is not in the read model, and no scheduler responds.</exception>
-    public static async Task<(JobView? Job, bool Exact)> OneAsync(HttpContext http, JobId job, IDcronClient client, IJobProjection projection, TimeProvider clock)
+    public static async Task<(JobView? Job, bool Exact)> ReadOneAsync(HttpContext http, JobId job, IDcronClient client, IJobProjection projection, TimeProvider clock)
     {
-        var asked = client.FindJobAsync(job, http.RequestAborted);
+        var lookup = client.FindJobAsync(job, http.RequestAborted);
         try
         {
-            return (await asked.WaitAsync(Patience, clock, http.RequestAborted), true);
+            return (await lookup.WaitAsync(SchedulerTimeout, clock, http.RequestAborted), true);
         }
         catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
         {
-            var picture = projection.Current;
-            if (picture.Find(job) is not { } known) return (await asked, true);
-            Say(http, picture.StaleSince is { } since ? clock.GetUtcNow() - since : Patience);
+            var readModel = projection.Current;
+            if (readModel.Find(job) is not { } known) return (await lookup, true);
+            SetStaleHeader(http, readModel.StaleSince is { } since ? clock.GetUtcNow() - since : SchedulerTimeout);
             return (known, false);
         }
     }
 
-    private static void Say(HttpContext http, TimeSpan stale) =>
-        http.Response.Headers[StaleSeconds] = Math.Ceiling(stale.TotalSeconds).ToString(CultureInfo.InvariantCulture);
+    private static void SetStaleHeader(HttpContext http, TimeSpan stale) =>
+        http.Response.Headers[StaleSecondsHeader] = Math.Ceiling(stale.TotalSeconds).ToString(CultureInfo.InvariantCulture);
 }

@@ -25,127 +25,127 @@ internal static class JobsApi
                 `X-Dcron-Stale-Seconds` then gives the age of the data. Each page continues after the last job of the previous page, even if jobs were
                 created or deleted in between.
                 """)
-            .Takes(JobListApi.Parameters)
-            .Answers(200, "JobList");
+            .WithParameters(JobListApi.Parameters)
+            .Returns(200, "JobList");
         api.MapPut("/jobs/{name}", PutAsync).Needs(Right.Edit)
             .Describe("putJob", """
                 Creates a job or replaces its whole definition. Returns once the change is stored durably; no later due time uses the old definition.
                 An identical definition changes nothing: the revision stays the same and armed attempts are unaffected. A paused job stays paused.
                 """)
-            .Takes(Preconditions.IfMatch, Preconditions.IfNoneMatch)
-            .Body("JobDocument")
-            .Answers(200, "Job")
-            .Answers(201, "Job", "The job was created.")
-            .Refuses(ProblemKind.PreconditionFailed, ProblemKind.Refused, ProblemKind.JobNotFound);
+            .WithParameters(Preconditions.IfMatch, Preconditions.IfNoneMatch)
+            .WithBody("JobDocument")
+            .Returns(200, "Job")
+            .Returns(201, "Job", "The job was created.")
+            .ReturnsProblems(ProblemKind.PreconditionFailed, ProblemKind.Refused, ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}", ShowAsync).Needs(Right.See)
             .Describe("showJob", """
                 Returns the job document and its status. `ETag` identifies the definition. If the active scheduler does not respond within a second,
                 the job comes from this node's read model, and `X-Dcron-Stale-Seconds` gives the age of the data.
                 """)
-            .Takes(Preconditions.Unless)
-            .Answers(200, "Job")
-            .AnswersNothing(304, "The definition matches `If-None-Match`.")
-            .Refuses(ProblemKind.JobNotFound);
+            .WithParameters(Preconditions.IfNoneMatchForGet)
+            .Returns(200, "Job")
+            .ReturnsNoBody(304, "The definition matches `If-None-Match`.")
+            .ReturnsProblems(ProblemKind.JobNotFound);
         api.MapDelete("/jobs/{name}", DeleteAsync).Needs(Right.Edit)
             .Describe("deleteJob", "Moves the job to the trash (`jobs:deleted`). Running executions continue, and its history is kept until it is trimmed.")
-            .Takes(Preconditions.IfMatch)
-            .Answers(200, "JobDeleted")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
+            .WithParameters(Preconditions.IfMatch)
+            .Returns(200, "JobDeleted")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
         api.MapPost("/jobs/{name}/run", RunsApi.RunAsync).Needs(Right.Operate)
             .Describe("runJob", """
                 Runs the job now, regardless of its schedule. `Location` points to the execution. Without `Idempotency-Key`, every request starts a
                 new run, so after a 503 or no response, check the job's executions before retrying.
                 """)
-            .Takes(RunsApi.Key)
-            .MayHaveBody("RunRequest")
-            .Answers(202, "RunStarted")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+            .WithParameters(RunsApi.IdempotencyKey)
+            .WithOptionalBody("RunRequest")
+            .Returns(202, "RunStarted")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
         api.MapPost("/jobs/{name}/pause", PauseAsync).Needs(Right.Operate)
             .Describe("pauseJob", """
                 Pauses the job. Its due times are skipped, and the due-time accounting records the pause as the reason. Pausing a paused job replaces
                 `reason`, `by` and `until`, but keeps the original start time.
                 """)
-            .MayHaveBody("PauseRequest")
-            .Answers(200, "Job")
-            .Refuses(ProblemKind.JobNotFound);
+            .WithOptionalBody("PauseRequest")
+            .Returns(200, "Job")
+            .ReturnsProblems(ProblemKind.JobNotFound);
         api.MapPost("/jobs/{name}/resume", ResumeAsync).Needs(Right.Operate)
             .Describe("resumeJob", """
                 Resumes a paused job. The job's misfire policy applies to due times that passed during the pause. Rejected while a label pause or a
                 cluster-wide pause covers the job; the error names that pause.
                 """)
-            .Answers(200, "Job")
-            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+            .Returns(200, "Job")
+            .ReturnsProblems(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
-        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag) return badTag;
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
         if (!JobDocument.TryRead(body.Root, job, out var definition, out var problems)) return ApiProblem.InvalidDocument(problems);
 
         var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Put(definition) { Expected = expected }, http.RequestAborted);
-        return await AnswerAsync(http, client, warner, job, reply);
+        return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, IJobProjection projection, JobWarner warner, TimeProvider clock)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
-        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag) return badTag;
         conditions = conditions with { Match = null };
-        var (view, exact) = await JobReads.OneAsync(http, job, client, projection, clock);
+        var (view, exact) = await JobReads.ReadOneAsync(http, job, client, projection, clock);
         if (view is null) return ApiProblem.NotFound(job);
-        JobETag.Show(http, view);
-        if (!conditions.Hold(JobETag.Of(JobVersion.Of(view)))) return TypedResults.StatusCode(StatusCodes.Status304NotModified);
-        var warnings = exact ? await warner.WarnAsync(view.Definition, http.RequestAborted) : [];
-        return JsonAnswer.Of(view.ToResponse(warnings));
+        JobETag.SetHeader(http, view);
+        if (!conditions.AreMetBy(JobETag.FromVersion(JobVersion.FromView(view)))) return TypedResults.StatusCode(StatusCodes.Status304NotModified);
+        var warnings = exact ? await warner.GetWarningsAsync(view.Definition, http.RequestAborted) : [];
+        return JsonReply.Create(view.ToResponse(warnings));
     }
 
     private static async Task<IResult> DeleteAsync(HttpContext http, string name, IDcronClient client)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
-        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Validate(http.Request, out var conditions) is { } badTag) return badTag;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
 
         // Read the dependent jobs first: they cannot be looked up after the deletion.
-        var followers = (await client.FindJobAsync(job, http.RequestAborted))?.Followers ?? [];
+        var dependents = (await client.FindJobAsync(job, http.RequestAborted))?.Dependents ?? [];
         var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Delete(job) { Expected = expected }, http.RequestAborted);
-        if (reply is not JobReply.Accepted accepted) return Refusal(reply);
-        var warning = LostParents.WarnOfDeletion(job, followers);
-        return JsonAnswer.Of(new JobDeletedResponse(job.Value, accepted.Unreached, warning is null ? [] : [warning]));
+        if (reply is not JobReply.Accepted accepted) return ToProblemOrThrow(reply);
+        var warning = MissingParentRules.GetDeletionWarning(job, dependents);
+        return JsonReply.Create(new JobDeletedResponse(job.Value, accepted.Unreached, warning is null ? [] : [warning]));
     }
 
     private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
         var reply = await client.SendAsync(new JobCommand.Pause(job, note.Reason) { By = note.By, Until = note.Until }, http.RequestAborted);
-        return await AnswerAsync(http, client, warner, job, reply);
+        return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
     private static async Task<IResult> ResumeAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
 
         var reply = await client.SendAsync(new JobCommand.Resume(job), http.RequestAborted);
-        return await AnswerAsync(http, client, warner, job, reply);
+        return await RespondWithJobAsync(http, client, warner, job, reply);
     }
 
     /// <summary>Responds with the job's state after a command.</summary>
-    internal static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobWarner warner, JobId job, JobReply reply)
+    internal static async Task<IResult> RespondWithJobAsync(HttpContext http, IDcronClient client, JobWarner warner, JobId job, JobReply reply)
     {
-        if (reply is not JobReply.Accepted accepted) return Refusal(reply);
+        if (reply is not JobReply.Accepted accepted) return ToProblemOrThrow(reply);
         var view = await client.FindJobAsync(job, http.RequestAborted);
         if (view is null) return new ApiProblem(ProblemKind.JobNotFound, $"The change was applied, but job '{job}' has since been deleted.");
 
-        JobETag.Show(http, view);
-        var warnings = await warner.WarnAsync(view.Definition, http.RequestAborted);
+        JobETag.SetHeader(http, view);
+        var warnings = await warner.GetWarningsAsync(view.Definition, http.RequestAborted);
         var created = accepted.Change == JobChange.Created;
         if (created) http.Response.Headers.Location = http.Request.PathBase + "/api/jobs/" + Uri.EscapeDataString(job.Value);
-        return JsonAnswer.Of(view.ToResponse(warnings, accepted), created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+        return JsonReply.Create(view.ToResponse(warnings, accepted), created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
-    internal static ApiProblem Refusal(JobReply reply) => reply is JobReply.Changed changed ? JobETag.Changed(changed) : throw RefusalException.Of(reply);
+    internal static ApiProblem ToProblemOrThrow(JobReply reply) => reply is JobReply.Changed changed ? JobETag.PreconditionFailed(changed) : throw RefusalException.FromReply(reply);
 }

@@ -8,23 +8,23 @@ namespace Dcron.Api.Native;
 /// <summary>Streams an attempt's output as plain text, or as server-sent events if the client accepts them. An event's id is the offset of the next event, so a client can resume from it.</summary>
 internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPart> parts, TimeProvider clock, CancellationToken ended) : IResult
 {
-    private const string Events = "text/event-stream";
+    private const string EventStreamType = "text/event-stream";
 
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var response = httpContext.Response;
-        var events = httpContext.Request.Headers.Accept.ToString().Contains(Events, StringComparison.OrdinalIgnoreCase);
+        var events = httpContext.Request.Headers.Accept.ToString().Contains(EventStreamType, StringComparison.OrdinalIgnoreCase);
         await using var reader = parts.GetAsyncEnumerator(ended);
         var next = reader.MoveNextAsync().AsTask();
         try
         {
-            Begin(response, events);
+            SetHeaders(response, events);
             await response.Body.FlushAsync(ended);
             while (await HasNextAsync(response, next, events))
             {
-                await WriteAsync(response, events ? Event(reader.Current) : Plain(reader.Current));
+                await WriteAsync(response, events ? FormatEvent(reader.Current) : FormatText(reader.Current));
                 next = reader.MoveNextAsync().AsTask();
             }
 
@@ -41,9 +41,9 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
         }
     }
 
-    private void Begin(HttpResponse response, bool events)
+    private void SetHeaders(HttpResponse response, bool events)
     {
-        response.ContentType = events ? Events : "text/plain; charset=utf-8";
+        response.ContentType = events ? EventStreamType : "text/plain; charset=utf-8";
         response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
         response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}");
     }
@@ -64,9 +64,9 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
         }
     }
 
-    private static string Plain(OutputPart part) => part.Skipped > 0 ? RecordedOutput.CutLine(part.Skipped) + part.Text : part.Text;
+    private static string FormatText(OutputPart part) => part.Skipped > 0 ? RecordedOutput.FormatTruncationMarker(part.Skipped) + part.Text : part.Text;
 
-    private static string Event(OutputPart part)
+    private static string FormatEvent(OutputPart part)
     {
         var data = JsonSerializer.Serialize(new OutputEvent(part.Offset, part.Skipped, part.Text), ApiJson.Writer<OutputEvent>());
         return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {data}\n\n");

@@ -24,60 +24,60 @@ internal static class PreviewApi
             Previews a job without saving it: its due times under the current calendars and blackouts, and the nodes that could run it now. `name` and
             `work` are optional.
             """)
-        .Takes(ScheduleApi.Count, ScheduleApi.From)
-        .Body("PreviewRequest")
-        .Answers(200, "JobPreview");
+        .WithParameters(ScheduleApi.Count, ScheduleApi.From)
+        .WithBody("PreviewRequest")
+        .Returns(200, "JobPreview");
 
     private static async Task<IResult> PreviewAsync(HttpContext http, IDcronClient client, JobWarner warner, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "count", "from");
-        var count = query.Number("count", ScheduleApi.DefaultCount, 1, ScheduleApi.MaxCount);
-        var from = query.Time("from") ?? clock.GetUtcNow();
+        var count = query.GetNumber("count", ScheduleApi.DefaultCount, 1, ScheduleApi.MaxCount);
+        var from = query.GetTime("from") ?? clock.GetUtcNow();
         if (query.Refusal is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
         if (!TryRead(body.Root, out var job, out var problems)) return ApiProblem.InvalidDocument(problems);
 
-        var calendars = await CalendarsOfAsync(client, job, http.RequestAborted);
+        var calendars = await LoadCalendarsAsync(client, job, http.RequestAborted);
         if (job.Calendars.Except(calendars.All.Keys).ToList() is { Count: > 0 } missing)
             return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"refers to calendar '{c}', which does not exist"))]);
-        var bound = job.Bind(calendars);
-        var due = ScheduleApi.Take(bound.NextDue, from, count, http.RequestAborted);
-        var candidates = CandidatesOf(job.Demand, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
-        var warnings = await warner.WarnAsync(job, http.RequestAborted);
-        return JsonAnswer.Streamed(new JobPreviewResponse(
+        var bound = job.BindCalendars(calendars);
+        var due = ScheduleApi.NextDueTimes(bound.NextDue, from, count, http.RequestAborted);
+        var candidates = FindCandidates(job.EffectiveTarget, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
+        var warnings = await warner.GetWarningsAsync(job, http.RequestAborted);
+        return JsonReply.Streamed(new JobPreviewResponse(
             job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", from, candidates.ToResponse(), warnings, [.. due.Select(bound.DueTimeAt)], Next: null));
     }
 
     /// <summary>Reads a job document in which name and work are optional. Only 'H' and jitter use the name, and the work affects neither due times nor nodes.</summary>
     internal static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobDefinition? job, out IReadOnlyList<Problem> problems)
     {
-        using var document = JsonText.MemberOf(root, "work") is null ? WithWork(root) : null;
-        var name = JsonText.MemberOf(root, "name") is null ? ScheduleApi.NoName : (JobId?)null;
+        using var document = JsonText.FindMember(root, "work") is null ? WithNoopWork(root) : null;
+        var name = JsonText.FindMember(root, "name") is null ? ScheduleApi.DefaultName : (JobId?)null;
         return JobDocument.TryRead(document?.RootElement ?? root, name, out job, out problems);
     }
 
     // Copies the other members verbatim, and replaces a missing or null "work" with a no-op.
-    private static JsonDocument WithWork(JsonElement root) => JsonDocument.Parse(
+    private static JsonDocument WithNoopWork(JsonElement root) => JsonDocument.Parse(
         "{\"work\":{\"kind\":\"noop\"}"
         + string.Concat(root.EnumerateObject().Select(member => member.ToString()).Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal)).Select(member => "," + member))
         + "}");
 
-    private static async Task<CalendarCatalogue> CalendarsOfAsync(IDcronClient client, JobDefinition job, CancellationToken cancel)
+    private static async Task<CalendarCatalogue> LoadCalendarsAsync(IDcronClient client, JobDefinition job, CancellationToken cancel)
     {
         var known = new List<CalendarDefinition>();
         foreach (var calendar in (await client.ListCalendarsAsync(cancel)).Where(c => c.Blackout || job.Calendars.Contains(c.Name)))
             if (await client.FindCalendarAsync(calendar.Name, cancel) is { } definition) known.Add(definition);
-        return CalendarCatalogue.Of(0, known);
+        return CalendarCatalogue.Create(0, known);
     }
 
-    private static Candidates CandidatesOf(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
+    private static Candidates FindCandidates(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
     {
-        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor)).ToDictionary(n => n.Name, n => new RosterChange(now, n.Name, StandingOf(n), n.Tags), StringComparer.Ordinal);
-        return Candidates.Of(target, executors, nodes.Select(n => n.Name), _ => null);
+        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor)).ToDictionary(n => n.Name, n => new RosterChange(now, n.Name, GetStanding(n), n.Tags), StringComparer.Ordinal);
+        return Candidates.Evaluate(target, executors, nodes.Select(n => n.Name), _ => null);
     }
 
-    private static NodeStanding StandingOf(NodeView node) => node switch
+    private static NodeStanding GetStanding(NodeView node) => node switch
     {
         { Drain: not null } => NodeStanding.Draining,
         { Status: "up" } => NodeStanding.Able,

@@ -12,16 +12,16 @@ internal static class QueueApi
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/queue", ShowAsync).Needs(Right.See)
             .Describe("showQueue", "Returns the concurrency limits and the executions that are waiting for a slot, in queue order.")
-            .Takes(Parameter.Limit)
-            .Answers(200, "Queue");
+            .WithParameters(Parameter.Limit)
+            .Returns(200, "Queue");
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client)
     {
         var query = new QueryReader(http.Request, "limit");
-        var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         if (query.Refusal is { } refusal) return refusal;
         var queue = await client.ShowQueueAsync(limit, http.RequestAborted);
-        return JsonAnswer.Streamed(new QueueResponse(
+        return JsonReply.Streamed(new QueueResponse(
             [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
             [.. queue.Waiting.Select(one => new QueueItem(one.Position, $"{one.Execution}", one.Execution.Job.Value, one.Priority, one.Since, one.Reason))],
             Next: null));

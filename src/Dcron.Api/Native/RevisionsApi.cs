@@ -17,13 +17,13 @@ internal static class RevisionsApi
                 labels, owner or description are not kept. To roll back, PUT an earlier definition like any other change. Revisions are deleted and
                 restored with the job.
                 """)
-            .AnswersList("EarlierDefinition")
-            .Refuses(ProblemKind.JobNotFound);
+            .ReturnsList("EarlierDefinition")
+            .ReturnsProblems(ProblemKind.JobNotFound);
 
     private static async Task<IResult> ListAsync(HttpContext http, string name, IDcronClient client)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         if (await client.ListEarlierAsync(job, http.RequestAborted) is not { } earlier) return ApiProblem.NotFound(job);
-        return JsonAnswer.List(earlier.Select(definition => definition.ToResponse()));
+        return JsonReply.List(earlier.Select(definition => definition.ToResponse()));
     }
 }

@@ -3,7 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Jobs;
-using Dcron.Application.Night;
+using Dcron.Application.RunReports;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
@@ -17,9 +17,9 @@ internal static class RunsApi
 {
     public const string KeyHeader = "Idempotency-Key";
 
-    private const int LongestKey = 255;
+    private const int MaxKeyLength = 255;
 
-    public static readonly Parameter Key = Parameter.Header(
+    public static readonly Parameter IdempotencyKey = Parameter.Header(
         KeyHeader,
         "A client-chosen key of 1 to 255 visible ASCII characters, such as a UUID. Repeating a request with the same key returns the same run, for 24 " +
         "hours and while it is among the job's last 100 runs. Reusing a key with a different body is rejected.",
@@ -27,12 +27,12 @@ internal static class RunsApi
 
     public static async Task<IResult> RunAsync(HttpContext http, string name, JobService jobs)
     {
-        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (PathNames.Validate(http, name, out var job) is { } refusal) return refusal;
         if (ReadKey(http.Request, out var key) is { } badKey) return badKey;
-        var (wanted, badBody) = await ReadAsync(http.Request);
+        var (wanted, badBody) = await ReadRunRequestAsync(http.Request);
         if (badBody is not null) return badBody;
 
-        var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.OfKey(key))
+        var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.FromIdempotencyKey(key))
         {
             Force = wanted.Force,
             Overrides = wanted.Overrides,
@@ -44,53 +44,53 @@ internal static class RunsApi
             send,
             $"Job '{job}' may or may not have started, so retrying could run it twice. Check /api/jobs/{job}/executions first, "
                 + $"and send the {KeyHeader} header to make retries safe."));
-        return reply is JobReply.RunAccepted accepted ? Started(http, accepted.Execution) : JobsApi.Refusal(reply);
+        return reply is JobReply.RunAccepted accepted ? ToStartedReply(http, accepted.Execution) : JobsApi.ToProblemOrThrow(reply);
     }
 
     public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs, IJobProjection projection)
     {
-        if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
         var reply = await jobs.KillAsync(execution, note, http.RequestAborted);
         return reply switch
         {
-            JobReply.KillAccepted killed => Killed(killed, projection.Current),
-            JobReply.NotFound => await NotOpenAsync(http, client, execution),
-            _ => JobsApi.Refusal(reply),
+            JobReply.KillAccepted killed => ToKilledReply(killed, projection.Current),
+            JobReply.NotFound => await ExplainNothingToKillAsync(http, client, execution),
+            _ => JobsApi.ToProblemOrThrow(reply),
         };
     }
 
     public static async Task<IResult> MarkAsync(HttpContext http, string id, MarkService marks)
     {
-        if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (PathNames.Validate(id, out ExecutionId execution) is { } badId) return badId;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
 
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
         return await marks.MarkAsync(execution, note, http.RequestAborted) is { } mark
-            ? JsonAnswer.Of(new MarkedResponse(mark.DueTime.ToString(), mark.Execution.ToString(), mark.IsNew))
+            ? JsonReply.Create(new MarkedResponse(mark.DueTime.ToString(), mark.Execution.ToString(), mark.IsNew))
             : ApiProblem.NotFound(execution);
     }
 
-    private static async Task<IResult> NotOpenAsync(HttpContext http, IDcronClient client, ExecutionId id)
+    private static async Task<IResult> ExplainNothingToKillAsync(HttpContext http, IDcronClient client, ExecutionId id)
     {
         if (await client.FindExecutionAsync(id, http.RequestAborted) is not { } view) return ApiProblem.NotFound(id);
         return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill.");
     }
 
-    private static JsonAnswer Killed(JobReply.KillAccepted killed, JobReadModel jobs)
+    private static JsonReply ToKilledReply(JobReply.KillAccepted killed, JobReadModel jobs)
     {
-        var awaited = jobs.OpenOf(killed.Execution.Job).Where(open => open.Id == killed.Execution).SelectMany(open => open.Attempts)
+        var awaited = jobs.GetOpenExecutions(killed.Execution.Job).Where(open => open.Id == killed.Execution).SelectMany(open => open.Attempts)
             .Where(attempt => attempt.AwaitedUntil is not null).Select(attempt => attempt.Id.Node).ToList();
         var response = new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes]) { Awaited = awaited.Count == 0 ? null : awaited };
-        return JsonAnswer.Of(response, StatusCodes.Status202Accepted);
+        return JsonReply.Create(response, StatusCodes.Status202Accepted);
     }
 
-    private static async Task<(RunDocument Wanted, ApiProblem? Refusal)> ReadAsync(HttpRequest request)
+    private static async Task<(RunDocument Wanted, ApiProblem? Refusal)> ReadRunRequestAsync(HttpRequest request)
     {
-        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return (RunDocument.Plain, null);
+        if (request.HttpContext.Features.Get<IHttpRequestBodyDetectionFeature>() is { CanHaveBody: false }) return (RunDocument.Default, null);
         using var body = await JsonBody.ReadAsync(request);
-        if (body.Refusal is { } refusal) return (RunDocument.Plain, refusal);
+        if (body.Refusal is { } refusal) return (RunDocument.Default, refusal);
         var read = RunDocument.Read(body.Root, out var problems);
         return (read, problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : null);
     }
@@ -101,15 +101,15 @@ internal static class RunsApi
         key = values.Count == 0 ? null : values.ToString();
         // The draft standard quotes the value, but most clients do not.
         if (key is ['"', .. var inner, '"']) key = inner;
-        if (key is null || (values.Count == 1 && key.Length is > 0 and <= LongestKey && key.All(c => c is >= ' ' and <= '~'))) return null;
+        if (key is null || (values.Count == 1 && key.Length is > 0 and <= MaxKeyLength && key.All(c => c is >= ' ' and <= '~'))) return null;
         return new ApiProblem(ProblemKind.BadRequest,
-            $"The {KeyHeader} header must appear once and contain 1 to {LongestKey} visible ASCII characters, such as a UUID.");
+            $"The {KeyHeader} header must appear once and contain 1 to {MaxKeyLength} visible ASCII characters, such as a UUID.");
     }
 
-    private static JsonAnswer Started(HttpContext http, ExecutionId execution)
+    private static JsonReply ToStartedReply(HttpContext http, ExecutionId execution)
     {
         var id = execution.ToString();
         http.Response.Headers.Location = http.Request.PathBase + "/api/executions/" + Uri.EscapeDataString(id);
-        return JsonAnswer.Of(new RunStartedResponse(id), StatusCodes.Status202Accepted);
+        return JsonReply.Create(new RunStartedResponse(id), StatusCodes.Status202Accepted);
     }
 }

@@ -16,13 +16,13 @@ internal static class TrustApi
         api.MapPost("/invitations", InviteAsync)
             .Needs(Right.Administer)
             .Describe("inviteNode", "Creates an invitation token that lets one machine join the cluster. The token is shown only once.")
-            .MayHaveBody("InvitationRequest")
-            .Answers(201, "Invitation")
-            .Refuses(ProblemKind.ClusterRefused);
+            .WithOptionalBody("InvitationRequest")
+            .Returns(201, "Invitation")
+            .ReturnsProblems(ProblemKind.ClusterRefused);
         api.MapGet("/certificates", ListAsync)
             .Needs(Right.See)
             .Describe("listCertificates", "Lists the nodes that have a certificate, including offline and revoked nodes. Empty for an unauthenticated cluster.")
-            .Answers(200, "Certificates");
+            .Returns(200, "Certificates");
         api.MapPost("/nodes/{name}/revoke", RevokeAsync)
             .Needs(Right.Administer)
             .Describe("revokeNode", """
@@ -30,14 +30,14 @@ internal static class TrustApi
                 when the nodes that are up have confirmed. Revoking a scheduler node also rotates the certificate authority. Rejected for the
                 responding node, and for the last node with the scheduler and api roles.
                 """)
-            .Answers(200, "Revocation")
-            .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
+            .Returns(200, "Revocation")
+            .ReturnsProblems(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/authority/rotate", RotateAsync)
             .Needs(Right.Administer)
             .Describe("rotateAuthority",
                 "Starts rotating the certificate authority (CA), without downtime. It is complete when `rotation` in `/api/certificates` is null.")
-            .Answers(202, "Certificates")
-            .Refuses(ProblemKind.ClusterRefused);
+            .Returns(202, "Certificates")
+            .ReturnsProblems(ProblemKind.ClusterRefused);
     }
 
     private static async Task<IResult> InviteAsync(HttpContext http, NodeAdmission admission)
@@ -46,22 +46,22 @@ internal static class TrustApi
         if (body.Refusal is { } refusal) return refusal;
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
         // An unparsable duration becomes zero, which is then rejected as out of range.
-        var lasts = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
-        return await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), ToResponse);
+        var lifetime = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
+        return await RespondAsync(http, 201, c => admission.InviteAsync(roles, lifetime, c), ToResponse);
     }
 
-    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) => AnswerAsync(http, 200, admission.ListAsync, ToResponse);
+    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) => RespondAsync(http, 200, admission.ListAsync, ToResponse);
 
     private static async Task<IResult> RevokeAsync(string name, HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), ToResponse);
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await RespondAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), ToResponse);
 
     private static async Task<IResult> RotateAsync(HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 202, admission.RotateAsync, ToResponse);
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await RespondAsync(http, 202, admission.RotateAsync, ToResponse);
 
-    private static async Task<IResult> AnswerAsync<T, TResponse>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Func<T, TResponse> map)
+    private static async Task<IResult> RespondAsync<T, TResponse>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Func<T, TResponse> map)
     {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        return JsonAnswer.Of(map(await ask(http.RequestAborted)), status);
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
+        return JsonReply.Create(map(await ask(http.RequestAborted)), status);
     }
 
     private static InvitationResponse ToResponse(NodeInvitation invitation) =>

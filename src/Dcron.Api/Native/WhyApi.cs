@@ -15,23 +15,23 @@ internal static class WhyApi
 {
     public static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)
     {
-        if (PathNames.Refuse(name, out JobId job) is { } badName) return badName;
+        if (PathNames.Validate(name, out JobId job) is { } badName) return badName;
         var query = new QueryReader(http.Request, "at", "from", "to");
-        var question = new WhyQuestion(query.Time("at"), query.Time("from"), query.Time("to"));
+        var question = new WhyQuestion(query.GetTime("at"), query.GetTime("from"), query.GetTime("to"));
         if (query.Refusal is null && question.At is not null && (question.From ?? question.To) is not null)
-            query.Wrong("at", "cannot be combined with 'from' or 'to'");
-        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow())) query.Wrong("from", "must not be after 'to', which defaults to now");
+            query.AddError("at", "cannot be combined with 'from' or 'to'");
+        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow())) query.AddError("from", "must not be after 'to', which defaults to now");
         if (query.Refusal is { } refusal) return refusal;
 
         try
         {
-            return await client.WhyAsync(job, question, http.RequestAborted) is { } answer
-                ? JsonAnswer.Of(ToResponse(answer, await warner.ReadBlockersAsync(http.RequestAborted)))
+            return await client.ExplainRunsAsync(job, question, http.RequestAborted) is { } answer
+                ? JsonReply.Create(ToResponse(answer, await warner.ReadBlockersAsync(http.RequestAborted)))
                 : ApiProblem.NotFound(job);
         }
         catch (TooManyDueTimesException)
         {
-            query.Wrong("from", ExecutionsApi.TooMuch);
+            query.AddError("from", ExecutionsApi.RangeTooLongMessage);
             return query.Refusal!;
         }
     }
@@ -40,6 +40,6 @@ internal static class WhyApi
         answer.Job.Definition.Name.Value, answer.Job.Definition.Schedule.Text, answer.Job.Definition.Schedule.TimeZone ?? "UTC", answer.Next, answer.Now,
         answer.At, answer.NothingDue, [.. answer.Entries.Select(entry => entry.ToResponse())])
     {
-        Finding = JobFindings.Of(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
+        Finding = JobFindings.Evaluate(answer.Job, blockers.Find(answer.Job))?.Finding.ToResponse(),
     };
 }

@@ -7,22 +7,22 @@ namespace Dcron.Api.Ops;
 internal static class ActorPalette
 {
     // A busy executor has thousands of similar child actors.
-    private const int MaxAlike = 20;
+    private const int MaxChildrenShown = 20;
 
     /// <param name="system">Null if this process has no actor system.</param>
-    public static OpsPalette Of(ActorSystem? system) => new("actor", "inspect this node's actors",
-        [OpsCommand.Of("hierarchy", "list all actors under /user with their mailbox sizes", (_, _) => Task.FromResult(Show(system)))]);
+    public static OpsPalette Create(ActorSystem? system) => new("actor", "inspect this node's actors",
+        [OpsCommand.Create("hierarchy", "list all actors under /user with their mailbox sizes", (_, _) => Task.FromResult(FormatHierarchy(system)))]);
 
-    private static IEnumerable<string> Show(ActorSystem? system) =>
-        system is not null ? Show(ActorTree.Of(system), 0) : throw new OpsRefusedException("This process has no actor system.");
+    private static IEnumerable<string> FormatHierarchy(ActorSystem? system) =>
+        system is not null ? FormatSubtree(ActorTree.FromSystem(system), 0) : throw new OpsRefusedException("This process has no actor system.");
 
-    private static IEnumerable<string> Show(ActorTree actor, int depth)
+    private static IEnumerable<string> FormatSubtree(ActorTree actor, int depth)
     {
         var waiting = actor.PendingMessages > 0 ? $", {actor.PendingMessages} messages pending" : "";
         yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Name} [{actor.Type?.Name}]{waiting}";
         var children = actor.Children.OrderBy(child => child.Name, StringComparer.Ordinal).ToList();
-        foreach (var child in children.Take(MaxAlike))
-            foreach (var line in Show(child, depth + 1)) yield return line;
-        if (children.Count > MaxAlike) yield return $"{new string(' ', (depth + 1) * 2)}... and {children.Count - MaxAlike} more";
+        foreach (var child in children.Take(MaxChildrenShown))
+            foreach (var line in FormatSubtree(child, depth + 1)) yield return line;
+        if (children.Count > MaxChildrenShown) yield return $"{new string(' ', (depth + 1) * 2)}... and {children.Count - MaxChildrenShown} more";
     }
 }

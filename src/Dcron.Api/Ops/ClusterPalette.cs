@@ -11,48 +11,48 @@ namespace Dcron.Api.Ops;
 /// <summary>Ops commands for cluster membership.</summary>
 internal static class ClusterPalette
 {
-    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "manage cluster nodes",
+    public static OpsPalette Create(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "manage cluster nodes",
     [
-        OpsCommand.Of("show", "list nodes with their status, roles and load", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
+        OpsCommand.Create("show", "list nodes with their status, roles and load", async (_, cancel) => FormatNodes(await client.ListNodesAsync(cancel)))
             .Needs(Right.See),
-        OpsCommand.Of("status", "show the active scheduler and cluster health", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
+        OpsCommand.Create("status", "show the active scheduler and cluster health", async (_, cancel) => FormatStatus(await client.ShowClusterAsync(cancel)))
             .Needs(Right.See),
-        .. MemberCommands.OfCluster(nodes),
-        new OpsCommand("tail", "follow membership changes and failovers", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
+        .. MemberCommands.MembershipCommands(nodes),
+        new OpsCommand("tail", "follow membership changes and failovers", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.LastNumber, FormatUpdate, cancel))
         {
             IsEndless = true,
         }.Needs(Right.See),
     ]);
 
-    private static IEnumerable<string> Rows(IEnumerable<NodeView> nodes) => OpsTable.Lines(
+    private static IEnumerable<string> FormatNodes(IEnumerable<NodeView> nodes) => OpsTable.Format(
         ["NODE", "ADDRESS", "STATUS", "ROLES", "TAGS", "ARMED", "RUNNING"],
-        nodes.Select(Row));
+        nodes.Select(ToRow));
 
-    private static string[] Row(NodeView node)
+    private static string[] ToRow(NodeView node)
     {
         var status = node.Drain is null ? node.Status : $"{node.Status}, drained";
         var tags = string.Join(' ', node.Tags.Select(tag => $"{tag.Key}={tag.Value}"));
         return [node.Name, node.Address, status, string.Join(',', node.Roles), tags, $"{node.Armed}", $"{node.Running}"];
     }
 
-    private static IEnumerable<string> Status(ClusterView cluster)
+    private static IEnumerable<string> FormatStatus(ClusterView cluster)
     {
         yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) is the active scheduler in term {cluster.Term}, "
             + $"since {Instants.Text(cluster.Since)}";
         var (up, writing) = (cluster.Members.Count(m => m.Status == "up"), cluster.Partitions - cluster.PartitionsDown);
         yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
         foreach (var stall in cluster.Stalls ?? []) yield return stall.Summary;
-        foreach (var pause in cluster.Pauses) yield return $"paused: {pause.Covers}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}";
+        foreach (var pause in cluster.Pauses) yield return $"paused: {pause.ScopeDescription}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}";
         foreach (var node in cluster.Members.Where(m => m.Warning is not null)) yield return $"warning: node {node.Name}: {node.Warning}";
     }
 
-    private static string? Say(NumberedUpdate one) => one.Update switch
+    private static string? FormatUpdate(NumberedUpdate one) => one.Update switch
     {
-        Update.NodeUp up => $"{At(up)} node {up.Node} ({up.Address}) is up",
-        Update.NodeGone gone => $"{At(gone)} node {gone.Node} ({gone.Address}) left the cluster",
-        Update.TermBegan began => $"{At(began)} term {began.Term} began on node {began.Node}",
+        Update.NodeUp up => $"{FormatTime(up)} node {up.Node} ({up.Address}) is up",
+        Update.NodeGone gone => $"{FormatTime(gone)} node {gone.Node} ({gone.Address}) left the cluster",
+        Update.TermBegan began => $"{FormatTime(began)} term {began.Term} began on node {began.Node}",
         _ => null,
     };
 
-    private static string At(Update update) => Instants.TextInMilliseconds(update.At);
+    private static string FormatTime(Update update) => Instants.TextInMilliseconds(update.At);
 }

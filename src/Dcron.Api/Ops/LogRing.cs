@@ -12,17 +12,17 @@ public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
     public const int Capacity = 1000;
 
     // Exception texts can be very long.
-    private const int LongestLine = 4000;
+    private const int MaxLineLength = 4000;
 
-    private readonly MessageTemplateTextFormatter sentence = new("{Level:u3} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
+    private readonly MessageTemplateTextFormatter formatter = new("{Level:u3} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
 
     public void Emit(LogEvent logEvent)
     {
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         text.Write($"{Instants.TextInMilliseconds(logEvent.Timestamp)} ");
-        sentence.Format(logEvent, text);
+        formatter.Format(logEvent, text);
         var line = Redaction.HideInText(text.ToString().TrimEnd());
-        Add([line.Length > LongestLine ? line[..LongestLine] + "..." : line], (number, one) => new LogLine(number, one));
+        Add([line.Length > MaxLineLength ? line[..MaxLineLength] + "..." : line], (number, one) => new LogLine(number, one));
     }
 }
 

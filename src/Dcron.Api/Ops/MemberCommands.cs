@@ -12,22 +12,22 @@ internal static class MemberCommands
     private static readonly OpsArgument Node = new("node", "-n", "node name");
     private static readonly OpsArgument Reason = new("reason", "-r", "reason for the action", Required: false);
 
-    public static ImmutableArray<OpsCommand> OfCluster(NodeService nodes) =>
+    public static ImmutableArray<OpsCommand> MembershipCommands(NodeService nodes) =>
     [
-        OpsCommand.Of(
+        OpsCommand.Create(
             "join",
             "join another node's cluster, if this node has not discovered one",
             (values, cancel) => JoinAsync(nodes, values["address"], cancel),
             new OpsArgument("address", "-a", "host:port of the other node")),
-        OpsCommand.Of("leave", "shut a node down gracefully and remove it", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("down", "mark an unreachable node as down", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("down-unreachable", "mark all unreachable nodes as down", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
+        OpsCommand.Create("leave", "shut a node down gracefully and remove it", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Create("down", "mark an unreachable node as down", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Create("down-unreachable", "mark all unreachable nodes as down", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
     ];
 
-    public static ImmutableArray<OpsCommand> OfWork(IDcronClient client, NodeService nodes) =>
+    public static ImmutableArray<OpsCommand> DrainCommands(IDcronClient client, NodeService nodes) =>
     [
-        OpsCommand.Of("drain", "drain a node; running attempts will finish", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("undrain", "let a drained node accept work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
+        OpsCommand.Create("drain", "drain a node; running attempts will finish", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Create("undrain", "let a drained node accept work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
     ];
 
     private static async Task<IEnumerable<string>> JoinAsync(NodeService nodes, string address, CancellationToken cancel)
@@ -42,20 +42,20 @@ internal static class MemberCommands
 
     private static async Task<IEnumerable<string>> LeaveAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {
-        await nodes.LeaveAsync(values["node"], NoteOf(values), force: false, cancel);
+        await nodes.LeaveAsync(values["node"], CreateNote(values), force: false, cancel);
         return [$"{values["node"]} is leaving"];
     }
 
     private static async Task<IEnumerable<string>> DownAsync(NodeService nodes, OpsValues values, CancellationToken cancel) =>
-        (await nodes.DownAsync(values.Find("node"), NoteOf(values), force: false, cancel)).Select(node => $"{node} is marked as down")
+        (await nodes.DownAsync(values.Find("node"), CreateNote(values), force: false, cancel)).Select(node => $"{node} is marked as down")
             .DefaultIfEmpty("all nodes are reachable");
 
     private static async Task<IEnumerable<string>> DrainAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {
-        var (_, tied) = await nodes.DrainAsync(values["node"], NoteOf(values), cancel);
-        var said = $"drained {values["node"]}; run 'cluster show' to see its remaining attempts";
-        return PinnedJobs.Warn(values["node"], [.. (tied ?? []).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
+        var (_, pinned) = await nodes.DrainAsync(values["node"], CreateNote(values), cancel);
+        var message = $"drained {values["node"]}; run 'cluster show' to see its remaining attempts";
+        return PinnedJobs.GetDrainWarning(values["node"], [.. (pinned ?? []).Select(job => job.Value)]) is { } warning ? [message, warning] : [message];
     }
 
-    private static OperatorNote NoteOf(OpsValues values) => new(values.Find("reason") ?? "", "ops");
+    private static OperatorNote CreateNote(OpsValues values) => new(values.Find("reason") ?? "", "ops");
 }

@@ -19,41 +19,41 @@ internal static class OpsApi
     {
         api.MapGet("/ops", List).Needs(Right.See)
             .Describe("listOpsCommands", "Lists the operator commands and their arguments, grouped into palettes.")
-            .AnswersList("OpsPalette");
+            .ReturnsList("OpsPalette");
         api.MapPost("/ops", RunAsync).DisableRateLimiting().Needs(Right.See)
             .Describe("runOpsCommand", "Runs an operator command and streams its human-readable output line by line.")
-            .Body("OpsLine")
-            .Answers(200, "OpsText", type: "text/plain")
-            .Refuses(ProblemKind.OpsRefused);
+            .WithBody("OpsLine")
+            .Returns(200, "OpsText", type: "text/plain")
+            .ReturnsProblems(ProblemKind.OpsRefused);
     }
 
     /// <summary>Creates the console with all command palettes.</summary>
-    public static OpsConsole ConsoleOf(IServiceProvider services)
+    public static OpsConsole CreateConsole(IServiceProvider services)
     {
         var (client, nodes) = (services.GetRequiredService<IDcronClient>(), services.GetRequiredService<NodeService>());
         return new OpsConsole(
         [
-            ClusterPalette.Of(client, nodes, services.GetRequiredService<UpdateRing>()),
-            DcronPalette.Of(client, nodes),
-            ActorPalette.Of(services.GetService<ActorSystem>()),
-            LogPalette.Of(services.GetRequiredService<LogRing>()),
+            ClusterPalette.Create(client, nodes, services.GetRequiredService<UpdateRing>()),
+            DcronPalette.Create(client, nodes),
+            ActorPalette.Create(services.GetService<ActorSystem>()),
+            LogPalette.Create(services.GetRequiredService<LogRing>()),
         ]);
     }
 
     private static IResult List(HttpContext http, OpsConsole console) =>
-        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List(console.Palettes.Select(ToResponse));
+        QueryReader.ValidateNoParameters(http.Request) ?? JsonReply.List(console.Palettes.Select(ToResponse));
 
     private static async Task<IResult> RunAsync(HttpContext http, CallerContext access, OpsConsole console, IHostApplicationLifetime lifetime)
     {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
         var body = await TextMembers.ReadAsync(http.Request, "line");
         if (body.Refusal is { } badBody) return badBody;
         if (body["line"] is not { } line) return ApiProblem.InvalidDocument([new Problem("line", "is missing", "cluster show")]);
         try
         {
-            var (command, values) = console.Read(line);
+            var (command, values) = console.Parse(line);
             access.Demand(command.Right, new Change("request", $"ops/{command.Name}"));
-            return await OpsAnswer.BeginAsync(command, values, http.RequestAborted, lifetime.ApplicationStopping);
+            return await OpsOutputStream.BeginAsync(command, values, http.RequestAborted, lifetime.ApplicationStopping);
         }
         catch (RefusalException refused) when (!refused.IsDenial)
         {

@@ -21,10 +21,10 @@ public sealed record OpsCommand(string Name, string Description, ImmutableArray<
     public OpsCommand Needs(Right right) => this with { Right = right };
 
     /// <summary>Creates a command that returns all of its output at once.</summary>
-    public static OpsCommand Of(string name, string description, Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer, params ImmutableArray<OpsArgument> arguments) =>
-        new(name, description, arguments, (values, cancel) => OnceAsync(answer(values, cancel)));
+    public static OpsCommand Create(string name, string description, Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer, params ImmutableArray<OpsArgument> arguments) =>
+        new(name, description, arguments, (values, cancel) => StreamLinesAsync(answer(values, cancel)));
 
-    private static async IAsyncEnumerable<string> OnceAsync(Task<IEnumerable<string>> answer)
+    private static async IAsyncEnumerable<string> StreamLinesAsync(Task<IEnumerable<string>> answer)
     {
         foreach (var line in await answer) yield return line;
     }
@@ -43,7 +43,7 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
     public string? Find(string name) => values.GetValueOrDefault(name);
 
     /// <exception cref="OpsRefusedException">The value is not a number from 1 to <paramref name="most"/>.</exception>
-    public int Number(string name, int otherwise, int most)
+    public int GetNumber(string name, int otherwise, int most)
     {
         if (Find(name) is not { } text) return otherwise;
         return int.TryParse(text, out var number) && number >= 1 && number <= most ? number : throw new OpsRefusedException($"{name} must be a number from 1 to {most}, not '{text}'.");

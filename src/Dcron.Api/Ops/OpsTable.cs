@@ -3,7 +3,7 @@ namespace Dcron.Api.Ops;
 /// <summary>Formats rows as a text table with aligned columns.</summary>
 internal static class OpsTable
 {
-    public static IEnumerable<string> Lines(string[] headings, IEnumerable<string[]> rows)
+    public static IEnumerable<string> Format(string[] headings, IEnumerable<string[]> rows)
     {
         List<string[]> all = [headings, .. rows];
         var widths = headings.Select((_, column) => all.Max(row => row[column].Length)).ToArray();

@@ -7,21 +7,21 @@ namespace Dcron.Api.SignIn;
 internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
 {
     /// <param name="payload">The payload segment of a validated JWT.</param>
-    public static ClaimSet OfPayload(string payload) => new(JsonElement.Parse(Base64Url.DecodeFromChars(payload)));
+    public static ClaimSet FromPayload(string payload) => new(JsonElement.Parse(Base64Url.DecodeFromChars(payload)));
 
-    public ClaimSet And(JsonElement document) => new([.. documents, document.Clone()]);
+    public ClaimSet WithDocument(JsonElement document) => new([.. documents, document.Clone()]);
 
     /// <summary>Returns the first value of any of these claims, or an empty string.</summary>
-    public string First(params IEnumerable<string> claims) => claims.SelectMany(All).FirstOrDefault() ?? "";
+    public string GetFirstValue(params IEnumerable<string> claims) => claims.SelectMany(GetValues).FirstOrDefault() ?? "";
 
     /// <param name="claim">A claim name, or a path such as <c>realm_access.roles</c>.</param>
-    public IReadOnlyList<string> All(string claim) => documents.Select(document => In(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
+    public IReadOnlyList<string> GetValues(string claim) => documents.Select(document => ReadClaim(document, claim)).FirstOrDefault(found => found.Count > 0) ?? [];
 
-    private static List<string> In(JsonElement document, string claim)
+    private static List<string> ReadClaim(JsonElement document, string claim)
     {
         // Many providers let users enter any email address, so only a verified one is trusted.
-        if (claim == "email" && In(document, "email_verified") is not ["true"]) return [];
-        var values = Find(document, claim) is { } found ? Texts(found) : [];
+        if (claim == "email" && ReadClaim(document, "email_verified") is not ["true"]) return [];
+        var values = Find(document, claim) is { } found ? ToStrings(found) : [];
         return [.. (claim is "scope" or "scp" ? values.SelectMany(value => value.Split(' ')) : values).Where(value => value.Length > 0)];
     }
 
@@ -33,9 +33,9 @@ internal sealed class ClaimSet(params IReadOnlyList<JsonElement> documents)
         return path.Split('.', 2) is [var first, var rest] && within.TryGetProperty(first, out var inner) ? Find(inner, rest) : null;
     }
 
-    private static IEnumerable<string> Texts(JsonElement value) => value.ValueKind switch
+    private static IEnumerable<string> ToStrings(JsonElement value) => value.ValueKind switch
     {
-        JsonValueKind.Array => value.EnumerateArray().SelectMany(Texts),
+        JsonValueKind.Array => value.EnumerateArray().SelectMany(ToStrings),
         JsonValueKind.String => [value.GetString()!],
         JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False => [value.GetRawText()],
         _ => [],

@@ -11,7 +11,7 @@ public static class DcronSignIn
     /// <param name="cluster">Distinguishes this cluster from others on the same host.</param>
     public static IServiceCollection AddDcronSignIn(this IServiceCollection services, SignInSettings settings, string cluster)
     {
-        services.AddSingleton(settings).AddSingleton<OwnSite>();
+        services.AddSingleton(settings).AddSingleton<NodeOrigin>();
         services.AddSingleton(s => ActivatorUtilities.CreateInstance<SessionCookie>(s, cluster));
         if (settings.Issuer is { } issuer) services.AddSingleton(s => ActivatorUtilities.CreateInstance<OidcProvider>(s, issuer));
         if (settings.People is { } people)
@@ -25,7 +25,7 @@ public static class DcronSignIn
         if (settings.Machines is { } machines) services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
         services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
         if (settings.Certificates is not { } certificates) return services;
-        services.Configure<SslServerAuthenticationOptions>(CertificateAuthenticator.AskFor);
+        services.Configure<SslServerAuthenticationOptions>(CertificateAuthenticator.RequestClientCertificate);
         return services.AddSingleton(certificates).AddSingleton<IAuthenticator, CertificateAuthenticator>();
     }
 }

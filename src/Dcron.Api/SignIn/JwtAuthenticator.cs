@@ -9,10 +9,10 @@ namespace Dcron.Api.SignIn;
 /// <summary>Authenticates a machine client by a JWT from the identity provider, sent like an API token.</summary>
 internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provider, TimeProvider clock) : IAuthenticator
 {
-    private const int LongestIssuer = 200;
+    private const int MaxIssuerLength = 200;
 
     // How far the provider's clock may be ahead.
-    private static readonly TimeSpan Skew = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     private readonly KeyRefreshingTokenHandler handler = new(provider.Discovery);
 
@@ -27,28 +27,28 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         // "eyJ" starts a Base64-encoded JSON object. Other credentials may be meant for a proxy.
-        if (RequestCredentials.Of(http.Request) is not { } text || !text.StartsWith("eyJ", StringComparison.Ordinal)) return null;
+        if (RequestCredentials.FromHeaders(http.Request) is not { } text || !text.StartsWith("eyJ", StringComparison.Ordinal)) return null;
         // A provider outage is not the caller's fault, so report a retryable error.
-        if (await provider.ProblemAsync(http.RequestAborted) is { } problem) throw new SchedulerUnavailableException(problem);
+        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem) throw new SchedulerUnavailableException(problem);
         var result = await handler.ValidateTokenAsync(text, rules);
         if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
-            return AuthenticationResult.Refused(await WhyAsync(result.Exception, http.RequestAborted));
-        if (WhyNotNow(jwt) is { } untimely) return AuthenticationResult.Refused(untimely);
+            return AuthenticationResult.Refused(await ExplainFailureAsync(result.Exception, http.RequestAborted));
+        if (WhyNotNow(jwt) is { } lifetimeError) return AuthenticationResult.Refused(lifetimeError);
 
-        var claims = ClaimSet.OfPayload(jwt.EncodedPayload);
-        var (name, groups) = (claims.First("sub", "client_id"), claims.All(settings.RoleClaim));
+        var claims = ClaimSet.FromPayload(jwt.EncodedPayload);
+        var (name, groups) = (claims.GetFirstValue("sub", "client_id"), claims.GetValues(settings.RoleClaim));
         if (name.Length == 0) return AuthenticationResult.Refused("The JWT has no subject. Configure the identity provider to include the 'sub' claim.");
-        return settings.Roles.Of(groups) is [var grant, ..]
-            ? AuthenticationResult.Of(grant.To(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = Utc(jwt.ValidTo) })
+        return settings.Roles.FindGrants(groups) is [var grant, ..]
+            ? AuthenticationResult.Success(grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = AsUtc(jwt.ValidTo) })
             : AuthenticationResult.Refused(
-                settings.Roles.WhyNone(name, $"the claim '{settings.RoleClaim}'", groups, new MissingClaim().Explain(claims, settings.RoleClaim)));
+                settings.Roles.ExplainNoRole(name, $"the claim '{settings.RoleClaim}'", groups, new MissingClaim().Explain(claims, settings.RoleClaim)));
     }
 
-    private async Task<string> WhyAsync(Exception? fault, CancellationToken cancel) => fault switch
+    private async Task<string> ExplainFailureAsync(Exception? fault, CancellationToken cancel) => fault switch
     {
         SecurityTokenInvalidAudienceException => $"The JWT has the wrong audience. Request a token with the audience '{settings.Audience}'.",
         SecurityTokenInvalidIssuerException wrong =>
-            $"The JWT has the issuer '{Printable(wrong.InvalidIssuer)}', but this cluster expects "
+            $"The JWT has the issuer '{Sanitize(wrong.InvalidIssuer)}', but this cluster expects "
             + $"'{(await provider.Discovery.GetConfigurationAsync(cancel)).Issuer}' (dcron.auth.oidc.issuer). Request the token from that issuer. "
             + "With Entra ID, set requestedAccessTokenVersion to 2 in the manifest of the API.",
         SecurityTokenInvalidSignatureException =>
@@ -58,11 +58,11 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     private string? WhyNotNow(JsonWebToken jwt)
     {
-        var (now, issued, end) = (clock.GetUtcNow(), Utc(jwt.IssuedAt), Utc(jwt.ValidTo));
-        var start = jwt.ValidFrom > jwt.IssuedAt ? Utc(jwt.ValidFrom) : issued;
+        var (now, issued, end) = (clock.GetUtcNow(), AsUtc(jwt.IssuedAt), AsUtc(jwt.ValidTo));
+        var start = jwt.ValidFrom > jwt.IssuedAt ? AsUtc(jwt.ValidFrom) : issued;
         if (end == default || issued == default) return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
         if (end <= now) return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";
-        if (start > now + Skew) return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
+        if (start > now + MaxClockSkew) return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
         return end - issued > settings.MaxLifetime
             ? $"The JWT is valid for {(end - issued).TotalMinutes:0} minutes. JWTs cannot be revoked, so the limit is {settings.MaxLifetime.TotalMinutes:0} "
                 + "minutes (dcron.auth.oidc.machines.max-lifetime). Configure a shorter token lifetime at the identity provider."
@@ -70,7 +70,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
     }
 
     // The issuer of a rejected token is untrusted input.
-    private static string Printable(string? issuer) => string.Concat((issuer ?? "").Take(LongestIssuer).Select(c => char.IsControl(c) ? '?' : c));
+    private static string Sanitize(string? issuer) => string.Concat((issuer ?? "").Take(MaxIssuerLength).Select(c => char.IsControl(c) ? '?' : c));
 
-    private static DateTimeOffset Utc(DateTime time) => new(time.Ticks, TimeSpan.Zero);
+    private static DateTimeOffset AsUtc(DateTime time) => new(time.Ticks, TimeSpan.Zero);
 }

@@ -9,7 +9,7 @@ internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFai
     /// <returns>A clause with the cause and the remedy, or null if the cause is unknown.</returns>
     public string? Explain(ClaimSet claims, string claim)
     {
-        if (claims.All("_claim_names." + claim).Count > 0)
+        if (claims.GetValues("_claim_names." + claim).Count > 0)
             return $"the provider sent a link in place of the claim '{claim}', as Entra ID does beyond 200 groups; "
                 + "have it send only the groups assigned to the application, or use app roles";
         if (IsInAccessToken(claim))
@@ -21,7 +21,7 @@ internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFai
     {
         try
         {
-            return AccessToken?.Split('.') is [_, var payload, _] && ClaimSet.OfPayload(payload).All(claim).Count > 0;
+            return AccessToken?.Split('.') is [_, var payload, _] && ClaimSet.FromPayload(payload).GetValues(claim).Count > 0;
         }
         catch (Exception e) when (e is FormatException or JsonException)
         {

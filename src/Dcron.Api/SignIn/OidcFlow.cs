@@ -9,12 +9,12 @@ using Microsoft.IdentityModel.Protocols.OpenIdConnect;
 namespace Dcron.Api.SignIn;
 
 /// <summary>The result of an OpenID Connect sign-in.</summary>
-/// <param name="To">The page that the user originally requested.</param>
+/// <param name="ReturnUrl">The page that the user originally requested.</param>
 /// <param name="Roles">The identities that the user may assume, each with the group that grants it. Empty if access is denied.</param>
-public sealed record OidcAnswer(string? To, IReadOnlyList<(string Group, Caller Caller)> Roles, string? Refusal);
+public sealed record OidcResult(string? ReturnUrl, IReadOnlyList<(string Group, Caller Caller)> Roles, string? Refusal);
 
 /// <summary>The authorization code flow with PKCE. Two routes call ASP.NET's handler directly instead of as middleware, because the result is a cluster session and not an ASP.NET cookie.</summary>
-public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessions sessions, OwnSite site, TimeProvider clock, ILogger<OidcFlow> log)
+public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessions sessions, NodeOrigin site, TimeProvider clock, ILogger<OidcFlow> log)
     : IConfigureOptions<OpenIdConnectOptions>
 {
     public const string CallbackPath = "/sign-in/callback";
@@ -22,23 +22,23 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     private const string GroupItem = "group";
 
     private static readonly AuthenticationScheme Scheme = new(Options.DefaultName, null, typeof(OpenIdConnectHandler));
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(15);
+    private static readonly TimeSpan SignInTimeout = TimeSpan.FromMinutes(15);
 
     /// <summary>Redirects the browser to the provider. Returns an error message if it cannot.</summary>
     /// <param name="group">Selects the role of a user who has several. Null if none was selected.</param>
     public async Task<string?> BeginAsync(HttpContext http, string to, string? group)
     {
         if (sessions.SharedKey.IsEmpty) return "This node has not connected to the active scheduler yet. Try again in a moment.";
-        if (await provider.ProblemAsync(http.RequestAborted) is { } problem) return problem;
-        await (await HandlerAsync(http)).ChallengeAsync(new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } });
+        if (await provider.WhyUnavailableAsync(http.RequestAborted) is { } problem) return problem;
+        await (await CreateHandlerAsync(http)).ChallengeAsync(new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } });
         return null;
     }
 
     /// <summary>Handles the callback from the provider.</summary>
-    public static async Task<OidcAnswer> FinishAsync(HttpContext http)
+    public static async Task<OidcResult> FinishAsync(HttpContext http)
     {
-        await (await HandlerAsync(http)).HandleRequestAsync();
-        return http.Features.Get<OidcAnswer>() ?? new OidcAnswer(null, [], $"The identity provider must redirect to exactly {CallbackPath}.");
+        await (await CreateHandlerAsync(http)).HandleRequestAsync();
+        return http.Features.Get<OidcResult>() ?? new OidcResult(null, [], $"The identity provider must redirect to exactly {CallbackPath}.");
     }
 
     public void Configure(OpenIdConnectOptions options)
@@ -48,7 +48,7 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
         options.TokenHandler = new KeyRefreshingTokenHandler(provider.Discovery);
         // A form_post response would be a cross-site POST, which browsers send without our cookies.
         (options.ResponseType, options.ResponseMode, options.UsePkce) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query, true);
-        (options.CallbackPath, options.RemoteAuthenticationTimeout, options.ProtocolValidator.NonceLifetime) = (CallbackPath, Patience, Patience);
+        (options.CallbackPath, options.RemoteAuthenticationTimeout, options.ProtocolValidator.NonceLifetime) = (CallbackPath, SignInTimeout, SignInTimeout);
         (options.GetClaimsFromUserInfoEndpoint, options.DisableTelemetry) = (true, true);
         // Otherwise any anonymous request would make this node call the provider.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
@@ -61,48 +61,48 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
         {
             OnRedirectToIdentityProvider = sent =>
             {
-                sent.ProtocolMessage.RedirectUri = site.Address(sent.Request) + CallbackPath;
+                sent.ProtocolMessage.RedirectUri = site.GetBaseUrl(sent.Request) + CallbackPath;
                 return Task.CompletedTask;
             },
-            OnTokenValidated = told => Keep(told.HttpContext, ClaimSet.OfPayload(told.SecurityToken.RawPayload)),
-            OnUserInformationReceived = told => Keep(told.HttpContext, told.HttpContext.Features.Get<ClaimSet>()!.And(told.User.RootElement)),
-            OnTicketReceived = Accept,
-            OnRemoteFailure = Refuse,
+            OnTokenValidated = told => SetFeature(told.HttpContext, ClaimSet.FromPayload(told.SecurityToken.RawPayload)),
+            OnUserInformationReceived = told => SetFeature(told.HttpContext, told.HttpContext.Features.Get<ClaimSet>()!.WithDocument(told.User.RootElement)),
+            OnTicketReceived = HandleTicket,
+            OnRemoteFailure = HandleFailure,
         };
     }
 
-    private Task Accept(TicketReceivedContext ticket)
+    private Task HandleTicket(TicketReceivedContext ticket)
     {
         ticket.HandleResponse();
         var claims = ticket.HttpContext.Features.Get<ClaimSet>()!;
-        var (name, groups) = (claims.First(settings.NameClaim, "email", "sub"), claims.All(settings.RoleClaim));
-        var grants = settings.Roles.Of(groups);
+        var (name, groups) = (claims.GetFirstValue(settings.NameClaim, "email", "sub"), claims.GetValues(settings.RoleClaim));
+        var grants = settings.Roles.FindGrants(groups);
         if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupItem)) is { } chosen) grants = [chosen];
-        var roles = grants.Select(grant => (grant.Group, grant.To(CallerKind.Person, name, $"{claims.First("iss")} {claims.First("sub")}")));
-        var refusal = grants.Count > 0 ? null : settings.Roles.WhyNone(
+        var roles = grants.Select(grant => (grant.Group, grant.ToCaller(CallerKind.Person, name, $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}")));
+        var refusal = grants.Count > 0 ? null : settings.Roles.ExplainNoRole(
             name, $"the claim '{settings.RoleClaim}'", groups, ticket.HttpContext.Features.Get<MissingClaim>()?.Explain(claims, settings.RoleClaim));
-        return Keep(ticket.HttpContext, new OidcAnswer(ticket.ReturnUri, [.. roles], refusal));
+        return SetFeature(ticket.HttpContext, new OidcResult(ticket.ReturnUri, [.. roles], refusal));
     }
 
-    private Task Refuse(RemoteFailureContext failed)
+    private Task HandleFailure(RemoteFailureContext failed)
     {
         failed.HandleResponse();
         log.LogWarning("Sign-in with {Provider} failed: {Reason}", settings.Title, failed.Failure?.Message.ReplaceLineEndings(" "));
         // The handler has no exception type for a missing correlation cookie.
-        var isOurs = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
-        var why = !isOurs ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
+        var hasValidState = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
+        var why = !hasValidState ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
             : failed.Request.Query["error"] == "access_denied" ? $"{settings.Title} denied access. Sign in again, or contact its administrator."
             : $"Sign-in with {settings.Title} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
-        return Keep(failed.HttpContext, new OidcAnswer(isOurs ? failed.Properties?.RedirectUri : null, [], why));
+        return SetFeature(failed.HttpContext, new OidcResult(hasValidState ? failed.Properties?.RedirectUri : null, [], why));
     }
 
-    private static Task Keep<T>(HttpContext http, T found)
+    private static Task SetFeature<T>(HttpContext http, T found)
     {
         http.Features.Set(found);
         return Task.CompletedTask;
     }
 
-    private static async Task<OpenIdConnectHandler> HandlerAsync(HttpContext http)
+    private static async Task<OpenIdConnectHandler> CreateHandlerAsync(HttpContext http)
     {
         var handler = http.RequestServices.GetRequiredService<OpenIdConnectHandler>();
         await handler.InitializeAsync(Scheme, http);

@@ -21,7 +21,7 @@ public sealed class OidcHandler(
     {
         var withIdToken = HandleRequestResult.Success(new AuthenticationTicket(principal, properties, Scheme.Name));
         var claims = Context.Features.Get<ClaimSet>()!;
-        var missing = new[] { settings.RoleClaim, settings.NameClaim }.Where(claim => claims.All(claim).Count == 0).ToList();
+        var missing = new[] { settings.RoleClaim, settings.NameClaim }.Where(claim => claims.GetValues(claim).Count == 0).ToList();
         if (missing.Count == 0) return withIdToken;
 
         Context.Features.Set(new MissingClaim(message.AccessToken));

@@ -25,7 +25,7 @@ public sealed class OidcProvider : IDisposable
     public OidcDiscovery Discovery { get; }
 
     /// <summary>Returns why the provider cannot be used, or null if it can.</summary>
-    public async Task<string?> ProblemAsync(CancellationToken cancel)
+    public async Task<string?> WhyUnavailableAsync(CancellationToken cancel)
     {
         try
         {

@@ -8,23 +8,23 @@ namespace Dcron.Api.SignIn;
 /// <param name="Group">A claim value, or a part of a certificate's subject.</param>
 public sealed record Grant(string Group, Role Role, ImmutableArray<JobLabel> Labels)
 {
-    private const int LongestName = 100;
+    private const int MaxNameLength = 100;
 
     public bool Includes(Grant other) => Role >= other.Role && Labels.All(other.Labels.Contains);
 
     /// <param name="name">Untrusted input, which is sanitized for logs and lists.</param>
-    public Caller To(CallerKind kind, string name, string subject) =>
-        new(kind, string.Concat(name.Take(LongestName).Select(c => char.IsControl(c) ? '?' : c)), Role, Labels) { Subject = $"{kind}:{subject}" };
+    public Caller ToCaller(CallerKind kind, string name, string subject) =>
+        new(kind, string.Concat(name.Take(MaxNameLength).Select(c => char.IsControl(c) ? '?' : c)), Role, Labels) { Subject = $"{kind}:{subject}" };
 }
 
 /// <summary>Maps groups to roles.</summary>
 /// <param name="Key">The configuration key, for error messages.</param>
 public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
 {
-    private const int MaxNamed = 10;
+    private const int MaxGroupsInMessage = 10;
 
     /// <summary>Returns the groups' grants, highest first, without those that a higher one includes. Grants are never merged: an editor of some jobs who may view all jobs must not become an editor of all.</summary>
-    public IReadOnlyList<Grant> Of(IReadOnlyCollection<string> groups)
+    public IReadOnlyList<Grant> FindGrants(IReadOnlyCollection<string> groups)
     {
         var found = new List<Grant>();
         var theirs = Grants.Where(grant => groups.Contains(grant.Group));
@@ -35,9 +35,9 @@ public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
 
     /// <param name="source">Where the groups were read from, such as <c>the claim 'groups'</c>.</param>
     /// <param name="whyEmpty">Why there are no groups, if that is known.</param>
-    public string WhyNone(string name, string source, IReadOnlyCollection<string> groups, string? whyEmpty = null)
+    public string ExplainNoRole(string name, string source, IReadOnlyCollection<string> groups, string? whyEmpty = null)
     {
-        var named = string.Join(", ", groups.Take(MaxNamed)) + (groups.Count > MaxNamed ? $" and {groups.Count - MaxNamed} more" : "");
+        var named = string.Join(", ", groups.Take(MaxGroupsInMessage)) + (groups.Count > MaxGroupsInMessage ? $" and {groups.Count - MaxGroupsInMessage} more" : "");
         var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} contains only {named}";
         return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {Key}.".ReplaceLineEndings(" ");
     }

@@ -6,7 +6,7 @@ namespace Dcron.Api.SignIn;
 
 /// <summary>Holds a browser's session token. It authenticates reads and the UI's own requests; a change through the API needs a header.</summary>
 /// <param name="cluster">Part of the cookie name. Cookies ignore ports, so two clusters on one host would otherwise sign each other out.</param>
-public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts failed, TimeProvider clock) : IAuthenticator
+public sealed class SessionCookie(string cluster, NodeOrigin site, FailedAttempts failed, TimeProvider clock) : IAuthenticator
 {
     public const string SignInPath = "/sign-in";
     public const string SignOutPath = "/sign-out";
@@ -15,11 +15,11 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
 
     public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
-        if (http.Request.Cookies[name] is not { Length: > 0 } text || !CountsFor(http.Request)) return null;
-        var proof = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
-        if (proof.Caller is not null) return proof;
+        if (http.Request.Cookies[name] is not { Length: > 0 } text || !IsAcceptedFor(http.Request)) return null;
+        var result = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);
+        if (result.Caller is not null) return result;
         // An ended session does not count as a failed attempt, because many open tabs may still send it.
-        if (proof.Refusal == TokenState.Unknown) failed.Note(http);
+        if (result.Refusal == TokenState.UnknownTokenMessage) failed.RecordFailure(http);
         Remove(http);
         return null;
     }
@@ -27,27 +27,27 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
     public bool Challenge(HttpContext http)
     {
         var request = http.Request;
-        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<LeadsToSignIn>() is null) return false;
-        var to = OwnSite.Page(request.Path + request.QueryString);
+        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<RedirectsToSignIn>() is null) return false;
+        var to = NodeOrigin.SafeReturnPath(request.Path + request.QueryString);
         var query = to == "/" ? QueryString.Empty : QueryString.Create("to", to);
         http.Response.Redirect(request.PathBase.Add(SignInPath) + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query));
         return true;
     }
 
     public void Set(HttpContext http, IssuedToken session) =>
-        http.Response.Cookies.Append(name, session.Text, Options(http.Request, session.Token.ExpiresAt - clock.GetUtcNow()));
+        http.Response.Cookies.Append(name, session.Text, CreateOptions(http.Request, session.Token.ExpiresAt - clock.GetUtcNow()));
 
-    public void Remove(HttpContext http) => http.Response.Cookies.Delete(name, Options(http.Request, null));
+    public void Remove(HttpContext http) => http.Response.Cookies.Delete(name, CreateOptions(http.Request, null));
 
-    private bool CountsFor(HttpRequest request)
+    private bool IsAcceptedFor(HttpRequest request)
     {
-        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) return !site.IsForeign(request);
+        if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) return !site.IsCrossOrigin(request);
         var path = request.Path;
-        return site.HasMade(request)
+        return site.IsSameOrigin(request)
             && (path.StartsWithSegments("/_blazor", StringComparison.Ordinal) || path == SignInPath || path == SignOutPath);
     }
 
-    private CookieOptions Options(HttpRequest request, TimeSpan? lasts) => new()
+    private CookieOptions CreateOptions(HttpRequest request, TimeSpan? lasts) => new()
     {
         HttpOnly = true,
         Secure = request.IsHttps || site.IsBehindHttps,
@@ -58,4 +58,4 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
 }
 
 /// <summary>Marks a UI page: an unauthenticated request is redirected to the sign-in page instead of being rejected.</summary>
-public sealed class LeadsToSignIn;
+public sealed class RedirectsToSignIn;

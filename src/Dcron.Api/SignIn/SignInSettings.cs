@@ -18,9 +18,9 @@ public sealed record JwtSettings(string Audience, TimeSpan MaxLifetime, string R
 
 /// <summary><c>dcron.auth.certificates</c>.</summary>
 /// <param name="Authorities">Root and intermediate CA certificates.</param>
-/// <param name="Revoked">Serial numbers, normalized by <see cref="Serial"/>.</param>
+/// <param name="Revoked">Serial numbers, normalized by <see cref="NormalizeSerial"/>.</param>
 public sealed record ClientCertificateSettings(ImmutableArray<X509Certificate2> Authorities, ImmutableHashSet<string> Revoked, RoleMap Roles)
 {
     /// <summary>Normalizes the formats in which OpenSSL and browsers show serial numbers.</summary>
-    public static string Serial(string text) => string.Concat(text.Where(c => c is not (':' or ' '))).TrimStart('0').ToUpperInvariant();
+    public static string NormalizeSerial(string text) => string.Concat(text.Where(c => c is not (':' or ' '))).TrimStart('0').ToUpperInvariant();
 }

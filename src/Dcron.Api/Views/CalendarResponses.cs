@@ -12,7 +12,7 @@ internal static class CalendarResponses
         new(Change: null, Unreached: [], Imported: null) { WriteDocument = json => CalendarDocument.Write(json, calendar) };
 
     public static CalendarSummaryResponse ToResponse(this CalendarSummary calendar) => new(
-        calendar.Name.Value, calendar.Description, calendar.TimeZone, calendar.Dates, calendar.Yearly, [.. CalendarDocument.Words(calendar.Weekly)],
+        calendar.Name.Value, calendar.Description, calendar.TimeZone, calendar.Dates, calendar.Yearly, [.. CalendarDocument.FormatWeekdays(calendar.Weekly)],
         calendar.Windows, calendar.Blackout);
 
     public static CalendarPreviewResponse ToResponse(this CalendarPreview preview) => new(

@@ -50,8 +50,8 @@ internal static class ClusterResponses
     }
 
     private static ClusterMembershipChange ToResponse(ListChange change) =>
-        new(change.Number, change.At, ListChange.TextOf(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);
+        new(change.Number, change.At, ListChange.FormatKind(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);
 
     private static NodeAttempt ToResponse(AttemptView attempt) =>
-        new(attempt.Id.Execution.ToString(), attempt.Id.Execution.Job.Value, attempt.Id.Number, attempt.State.Word(), attempt.StartAt, attempt.StartedAt);
+        new(attempt.Id.Execution.ToString(), attempt.Id.Execution.Job.Value, attempt.Id.Number, attempt.State.ToWireName(), attempt.StartAt, attempt.StartedAt);
 }

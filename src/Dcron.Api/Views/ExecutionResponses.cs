@@ -10,7 +10,7 @@ namespace Dcron.Api.Views;
 internal static class ExecutionResponses
 {
     public static ExecutionResponse ToResponse(this ExecutionView execution, bool withOutput) => new(
-        execution.Id.ToString(), execution.Id.Job.Value, execution.Id.Due, Word(execution.Trigger), execution.Revision, execution.Outcome?.ToString(),
+        execution.Id.ToString(), execution.Id.Job.Value, execution.Id.Due, ToApiName(execution.Trigger), execution.Revision, execution.Outcome?.ToString(),
         execution.Reason, execution.InPlaceOf?.ToString(), execution.Request.By, execution.Request.Forced, execution.Request.Overrides.Masked().Environment,
         execution.Request.Overrides.Arguments, [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))])
     {
@@ -39,7 +39,7 @@ internal static class ExecutionResponses
     public static string InMilliseconds(this TimeSpan duration) => $"{(long)Math.Round(duration.TotalMilliseconds)}ms";
 
     /// <exception cref="ArgumentOutOfRangeException">The trigger has no API name.</exception>
-    public static string Word(Trigger trigger) => trigger switch
+    public static string ToApiName(Trigger trigger) => trigger switch
     {
         Trigger.Schedule => "schedule",
         Trigger.CatchUp => "catch-up",
@@ -50,7 +50,7 @@ internal static class ExecutionResponses
     };
 
     private static AttemptResponse ToResponse(AttemptView attempt, bool withOutput) => new(
-        attempt.Id.Node, attempt.Id.Number, attempt.State.Word(), attempt.StartAt, attempt.StartedAt, attempt.Result?.FinishedAt,
+        attempt.Id.Node, attempt.Id.Number, attempt.State.ToWireName(), attempt.StartAt, attempt.StartedAt, attempt.Result?.FinishedAt,
         attempt.Result?.Outcome.ToString(), attempt.Result?.ExitCode, attempt.Reason, (long?)attempt.Result?.Usage?.Cpu.TotalMilliseconds,
         attempt.Result?.Usage?.PeakMemory, withOutput ? attempt.Output : null, withOutput ? attempt.OutputCut : null, attempt.AwaitedUntil);
 }

@@ -17,7 +17,7 @@ internal static class JobResponses
         [.. job.Open.Select(ExecutionResponses.ToOpenResponse)],
         [.. job.Last.Select(last => last.ToResponse())],
         [.. job.Recent.Select(outcome => outcome.ToString())],
-        job.Followers.Names(), [.. job.Waiting.Select(ToResponse)], job.Backfill?.ToResponse(), warnings, accepted?.Change.Word(), accepted?.Unreached ?? [])
+        job.Dependents.Names(), [.. job.Waiting.Select(ToResponse)], job.Backfill?.ToResponse(), warnings, accepted?.Change.ToApiName(), accepted?.Unreached ?? [])
     {
         WriteDocument = json => JobDocument.Write(json, job.Definition),
     };
@@ -28,7 +28,7 @@ internal static class JobResponses
     public static DeletedJobResponse ToResponse(this DeletedJob job) =>
         new(job.Name.Value, job.At, job.KeptUntil, job.Definitions[0].Revision, job.Pause?.ToResponse(), job.Definitions[0].ToResponse().Definition);
 
-    public static DueTimeResponse DueTimeAt(this JobDefinition job, DateTimeOffset due) => new(due, job.StartOf(due), job.WhyExcluded(due));
+    public static DueTimeResponse DueTimeAt(this JobDefinition job, DateTimeOffset due) => new(due, job.GetPlannedStart(due), job.WhyExcluded(due));
 
     public static DueTimeResponse DueTimeAt(this JobView job, DateTimeOffset due) =>
         job.Definition.DueTimeAt(due) is var time && time.Excluded is null && due < job.CooldownUntil
@@ -37,7 +37,7 @@ internal static class JobResponses
 
     /// <param name="plan">The plan from when the backfill was requested, or null for a read.</param>
     public static BackfillResponse ToResponse(this Backfill backfill, BackfillPlan? plan = null) => new(
-        backfill.Id, StateOf(backfill), backfill.From, backfill.To, backfill.MaxParallel, backfill.Total, backfill.Left.Length, backfill.Running,
+        backfill.Id, GetState(backfill), backfill.From, backfill.To, backfill.MaxParallel, backfill.Total, backfill.Left.Length, backfill.Running,
         backfill.Succeeded, backfill.Failed, backfill.Cancelled, backfill.At, backfill.EndedAt, plan?.Executed, plan?.Unknown, plan?.Pending);
 
     public static BackfillPlanResponse ToResponse(this BackfillPlan plan) => new(DryRun: true, plan.Missing, plan.Executed, plan.Unknown, plan.Pending);
@@ -45,7 +45,7 @@ internal static class JobResponses
     public static PauseResponse ToResponse(this PauseRule rule) =>
         new(rule.Id, rule.Label?.ToString(), rule.At, rule.Reason, rule.By, rule.Until, Change: null, Unreached: []);
 
-    public static string Word(this JobChange change) => change.ToString().ToLowerInvariant();
+    public static string ToApiName(this JobChange change) => change.ToString().ToLowerInvariant();
 
     public static string[] Names(this IEnumerable<JobId> jobs) => [.. jobs.Select(job => job.Value)];
 
@@ -54,7 +54,7 @@ internal static class JobResponses
     private static JoinResponse ToResponse(WaitingJoin join) =>
         new(join.Due, join.Suffix, join.Ends.ToDictionary(end => end.Parent.Value, end => end.Outcome.ToString()), join.Missing.Names());
 
-    private static string StateOf(Backfill backfill)
+    private static string GetState(Backfill backfill)
     {
         var isCancelled = backfill.Cancelled > 0;
         if (backfill.EndedAt is null) return isCancelled ? "ending" : "running";

@@ -25,14 +25,14 @@ public static class AdminTokenFile
         // The hash is not secret, and the service account must be able to read a file that root wrote.
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(draft, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead);
-        File.Move(draft, PathOf(dataDir, token.Id));
+        File.Move(draft, GetPath(dataDir, token.Id));
         return token.Text;
     }
 
-    public static string PathOf(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
+    public static string GetPath(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
 
     /// <summary>Returns the ids of the tokens to import. Job output files, which end in <c>.log</c>, never match.</summary>
-    public static IReadOnlyList<string> Waiting(string dataDir) =>
+    public static IReadOnlyList<string> ListPending(string dataDir) =>
     [
         .. Directory.GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
             .Select(path => Path.GetFileName(path)[Prefix.Length..])
@@ -41,7 +41,7 @@ public static class AdminTokenFile
 
     /// <exception cref="InvalidDataException">The file contains no hash.</exception>
     public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>
-        (await File.ReadAllTextAsync(PathOf(dataDir, id), cancel)).Trim() is { Length: 64 } hash && hash.All(char.IsAsciiHexDigitLower)
+        (await File.ReadAllTextAsync(GetPath(dataDir, id), cancel)).Trim() is { Length: 64 } hash && hash.All(char.IsAsciiHexDigitLower)
             ? new TokenCommand.Adopt(id, hash)
             : throw new InvalidDataException("The file does not contain a token hash.");
 }

@@ -16,25 +16,25 @@ public sealed class CallerViews(
     [FromKeyedServices(Unguarded.Key)] IDcronClient client, [FromKeyedServices(Unguarded.Key)] IJobProjection jobs, TokenCopy tokens, TimeProvider clock)
 {
     // Bounded, because any user can create tokens with new label sets.
-    private const int MaxKept = 256;
+    private const int MaxCachedViews = 256;
 
-    private readonly ConcurrentDictionary<(string Labels, bool Values), CallerView> known = new();
+    private readonly ConcurrentDictionary<(string Labels, bool Values), CallerView> cache = new();
 
-    public CallerView Of(Caller caller)
+    public CallerView GetView(Caller caller)
     {
-        var labels = caller.IsLimited ? JsonSerializer.Serialize(caller.Labels.OrderBy(label => label.Name, StringComparer.Ordinal)) : "";
-        var key = (labels, caller.May(Right.SeeValues));
-        if (known.TryGetValue(key, out var sight)) return sight;
-        if (known.Count >= MaxKept) known.Clear();
-        return known.GetOrAdd(key, Make(caller));
+        var labels = caller.IsLimitedToLabels ? JsonSerializer.Serialize(caller.Labels.OrderBy(label => label.Name, StringComparer.Ordinal)) : "";
+        var key = (labels, caller.HasRight(Right.SeeValues));
+        if (cache.TryGetValue(key, out var view)) return view;
+        if (cache.Count >= MaxCachedViews) cache.Clear();
+        return cache.GetOrAdd(key, CreateView(caller));
     }
 
-    private CallerView Make(Caller caller)
+    private CallerView CreateView(Caller caller)
     {
-        var seen = caller.May(Right.SeeValues) && !caller.IsLimited ? jobs : new JobReadModelFilter(jobs, caller.Sees, caller.Sees);
+        var visible = caller.HasRight(Right.SeeValues) && !caller.IsLimitedToLabels ? jobs : new JobReadModelFilter(jobs, caller.FilterVisible, caller.FilterVisible);
         var access = new CallerContext(AccessSettings.Open, tokens, clock);
-        access.Enter(Caller.Anybody with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
-        var reader = new GuardedClient(client, jobs, seen, access);
-        return new CallerView(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, jobs, clock));
+        access.SetCaller(Caller.Anonymous with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
+        var reader = new GuardedClient(client, jobs, visible, access);
+        return new CallerView(reader, visible, new Timeline(reader, visible, clock), new JobWarner(reader, visible, jobs, clock));
     }
 }

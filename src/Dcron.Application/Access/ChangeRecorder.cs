@@ -25,7 +25,7 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
     internal static string NewId() => RandomNumberGenerator.GetHexString(IdLength, lowercase: true);
 
     internal static ChangeHeader NewHeader(string id, CallerContext access, string by, string title) =>
-        new(id, access.Demand(Right.Operate) with { TokenId = null, ExpiresAt = null }, access.By(by), access.Now, title);
+        new(id, access.Demand(Right.Operate) with { TokenId = null, ExpiresAt = null }, access.FormatAuthor(by), access.Now, title);
 
     internal ChangeRecorder AsOneChange() => groupKey is null && bulkChange is null ? new ChangeRecorder(log, access) { groupKey = NewId() } : this;
 
@@ -35,7 +35,7 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
     /// <param name="actual">Returns the steps that the reply confirms.</param>
     internal async Task<T> RecordAsync<T>(IReadOnlyList<RecordedStep> expected, Func<Task<T>> send, Func<T, IReadOnlyList<RecordedStep>> actual)
     {
-        var header = bulkChange is null ? NewHeader(IdOf(access.Caller!), access, by: "", title: "") : bulkChange with { At = access.Now };
+        var header = bulkChange is null ? NewHeader(GetChangeId(access.Caller!), access, by: "", title: "") : bulkChange with { At = access.Now };
         var ahead = new ChangeUpdate(header) { Steps = [.. expected.Select(WithId)] };
         var stored = Add(ahead);
         var answer = await send();
@@ -53,7 +53,7 @@ public sealed class ChangeRecorder(ChangeLog log, CallerContext access)
         return update is { Steps: [], Withdrawn: [] } ? Task.CompletedTask : log.AddAsync(update);
     }
 
-    private string IdOf(Caller caller) => groupKey is null
+    private string GetChangeId(Caller caller) => groupKey is null
         ? NewId()
-        : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.Standing}\n{groupKey}")), 0, IdLength / 2);
+        : Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{caller.Subject}\n{caller.RoleDescription}\n{groupKey}")), 0, IdLength / 2);
 }

@@ -10,39 +10,39 @@ namespace Dcron.Application.Access;
 public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
 {
     // A position starts with one of these prefixes, which says which part of the list it points into.
-    private const string AmongOpen = "open ";
-    private const string InHistory = "ended ";
+    private const string OpenPrefix = "open ";
+    private const string HistoryPrefix = "ended ";
 
-    /// <param name="place"><see cref="Page{T}.Next"/> of the same query, or null for the first page.</param>
+    /// <param name="position"><see cref="Page{T}.Next"/> of the same query, or null for the first page.</param>
     /// <exception cref="SchedulerUnavailableException">The history does not respond, or this node has not received the job list since it started.</exception>
-    public async Task<Page<ExecutionView>> ReadAsync(ExecutionQuery query, bool open, bool ended, string? place, int limit, CancellationToken cancel)
+    public async Task<Page<ExecutionView>> ReadAsync(ExecutionQuery query, bool open, bool ended, string? position, int limit, CancellationToken cancel)
     {
         var all = await jobs.FreshAsync(cancel);
         var found = new List<ExecutionView>();
-        if (open && query.Outcomes.IsEmpty && place?.StartsWith(InHistory, StringComparison.Ordinal) != true)
+        if (open && query.Outcomes.IsEmpty && position?.StartsWith(HistoryPrefix, StringComparison.Ordinal) != true)
         {
-            var behind = place is null ? (ExecutionId?)null : ExecutionId.Parse(place[AmongOpen.Length..]);
-            var rest = Open(all, query).Where(o => behind is not { } last || Compare(o.Id, last) > 0)
-                .OrderBy(o => o.Id, Comparer<ExecutionId>.Create(Compare)).Take(limit + 1).ToList();
-            found.AddRange(rest.Take(limit).Select(o => ExecutionViews.Of(o, recorded: null, withOutput: false)));
-            if (rest.Count > limit) return new Page<ExecutionView>([.. found], AmongOpen + found[^1].Id);
-            place = null;
+            var after = position is null ? (ExecutionId?)null : ExecutionId.Parse(position[OpenPrefix.Length..]);
+            var rest = FindOpen(all, query).Where(o => after is not { } last || CompareNewestFirst(o.Id, last) > 0)
+                .OrderBy(o => o.Id, Comparer<ExecutionId>.Create(CompareNewestFirst)).Take(limit + 1).ToList();
+            found.AddRange(rest.Take(limit).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false)));
+            if (rest.Count > limit) return new Page<ExecutionView>([.. found], OpenPrefix + found[^1].Id);
+            position = null;
         }
 
         if (!ended) return new Page<ExecutionView>([.. found], null);
-        if (found.Count == limit) return new Page<ExecutionView>([.. found], InHistory);
-        var cursor = place is null || place.Length == InHistory.Length ? null : place[InHistory.Length..];
+        if (found.Count == limit) return new Page<ExecutionView>([.. found], HistoryPrefix);
+        var cursor = position is null || position.Length == HistoryPrefix.Length ? null : position[HistoryPrefix.Length..];
         var page = await client.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
 
         // An execution that awaits a retry is also in the history. It was already listed as open, unless it is newer than the read model.
         found.AddRange(page.Items.Where(e => !all.IsOpen(e.Id) && (open || e.Outcome is not null)));
-        return new Page<ExecutionView>([.. found], page.Next is null ? null : InHistory + page.Next);
+        return new Page<ExecutionView>([.. found], page.Next is null ? null : HistoryPrefix + page.Next);
     }
 
     /// <summary>Returns the matching armed, running and waiting executions, unsorted.</summary>
-    private static IEnumerable<ExecutionView> Open(JobReadModel all, ExecutionQuery query)
+    private static IEnumerable<ExecutionView> FindOpen(JobReadModel all, ExecutionQuery query)
     {
-        return (query.Job is { } job ? all.OpenOf(job) : all.Open).Where(open => Matches(open));
+        return (query.Job is { } job ? all.GetOpenExecutions(job) : all.Open).Where(open => Matches(open));
 
         bool Matches(ExecutionView open)
         {
@@ -52,7 +52,7 @@ public sealed class ExecutionList(IDcronClient client, IJobProjection jobs)
         }
     }
 
-    private static int Compare(ExecutionId a, ExecutionId b)
+    private static int CompareNewestFirst(ExecutionId a, ExecutionId b)
     {
         var order = b.Due.CompareTo(a.Due);
         if (order == 0) order = a.Job.CompareTo(b.Job);

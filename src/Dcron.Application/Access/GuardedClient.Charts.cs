@@ -7,21 +7,21 @@ namespace Dcron.Application.Access;
 public sealed partial class GuardedClient
 {
     private const int MaxJobsCharted = 200;
-    private const int ChartsAtOnce = 4;
+    private const int MaxParallelCharts = 4;
     private const int MaxEarlyRunsCharted = 500;
 
     public async Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
     {
-        if (!Reader.IsLimited) return await whole.ChartAsync(from, to, step, job, cancel);
+        if (!AuthorizedReader.IsLimitedToLabels) return await unguarded.ChartAsync(from, to, step, job, cancel);
         if (job is { } name && await FindJobAsync(name, cancel) is { } one) return await ChartOwnRunsAsync(from, to, step, one, cancel);
         var sum = new ChartBuilder(from, to, step).Build();
         var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
         if (own.Count > MaxJobsCharted)
-            throw access.Refuse(new Change("request", "chart"),
+            throw access.RecordDenial(new Change("request", "chart"),
                 $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job.");
-        foreach (var some in own.Chunk(ChartsAtOnce))
+        foreach (var some in own.Chunk(MaxParallelCharts))
             foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
-                sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, Add)] };
+                sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, AddOutcomes)] };
         return sum;
     }
 
@@ -29,15 +29,15 @@ public sealed partial class GuardedClient
     private async Task<HistoryChart> ChartOwnRunsAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobView job, CancellationToken cancel)
     {
         var (name, created) = (job.Definition.Name, DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds()));
-        var chart = await whole.ChartAsync(from, to, step, name, cancel);
+        var chart = await unguarded.ChartAsync(from, to, step, name, cancel);
         if (!chart.Steps.Any(one => one.From <= created && one.Total > 0)) return chart;
 
         var last = chart.Steps.Count(one => one.From <= created) - 1;
         var end = chart.Steps[last].From + step;
         var split = created < end ? created.AddSeconds(1) : end;
         var query = new ExecutionQuery { Job = name, From = from, To = split.AddSeconds(-1) };
-        var early = await whole.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
-        var own = early.Items.Where(run => Reader.Sees(run, job) is not null).ToList();
+        var early = await unguarded.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
+        var own = early.Items.Where(run => AuthorizedReader.FilterVisible(run, job) is not null).ToList();
         if (early.Next is null && own.Count == early.Items.Length) return chart;
 
         var recount = new ChartBuilder(from, end, step);
@@ -46,15 +46,15 @@ public sealed partial class GuardedClient
         var steps = recount.Build().Steps;
         if (split < end)
         {
-            var rest = (await whole.ChartAsync(split, end, end - split, name, cancel)).Steps[0];
-            steps = steps.SetItem(last, Add(rest with { From = steps[last].From }, steps[last]));
+            var rest = (await unguarded.ChartAsync(split, end, end - split, name, cancel)).Steps[0];
+            steps = steps.SetItem(last, AddOutcomes(rest with { From = steps[last].From }, steps[last]));
         }
 
         return chart with { Steps = [.. steps, .. chart.Steps.Skip(last + 1)] };
     }
 
     // Medians cannot be summed, so lateness is not added up.
-    private static ChartStep Add(ChartStep sum, ChartStep more) => sum with
+    private static ChartStep AddOutcomes(ChartStep sum, ChartStep more) => sum with
     {
         Outcomes = sum.Outcomes.SetItems(more.Outcomes.Select(one => KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key)))),
     };

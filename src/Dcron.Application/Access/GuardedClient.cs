@@ -19,7 +19,7 @@ namespace Dcron.Application.Access;
 /// <param name="allJobs">For dry runs only, because the scheduler's rules consider every job.</param>
 /// <param name="recorder">If null, commands cannot be undone.</param>
 public sealed partial class GuardedClient(
-    [FromKeyedServices(Unguarded.Key)] IDcronClient whole, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access,
+    [FromKeyedServices(Unguarded.Key)] IDcronClient unguarded, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access,
     ChangeRecorder? recorder = null)
     : IDcronClient
 {
@@ -27,27 +27,27 @@ public sealed partial class GuardedClient(
     /// <param name="action">The audit log action, such as <c>job.run</c>.</param>
     public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
     {
-        var (caller, found) = (Reader, await FindAnyJobAsync(job, cancel));
-        if (found is null ? await IsOnlyInTrashOfOthersAsync(caller, job, cancel) : !caller.Covers(found.Definition))
+        var (caller, found) = (AuthorizedReader, await FindUnfilteredJobAsync(job, cancel));
+        if (found is null ? await HasOnlyTrashOutsideScopeAsync(caller, job, cancel) : !caller.CanAccess(found.Definition))
             AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
-        return caller.Sees(found);
+        return caller.FilterVisible(found);
     }
 
     public async Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
-        var (right, change) = (RequiredRights.For(command), new Change(ActionOf(command), $"job/{command.Job}", command));
+        var (right, change) = (RequiredRights.For(command), new Change(GetAuditAction(command), $"job/{command.Job}", command));
         var caller = access.Demand(right, change);
         if (command is JobCommand.Put { Definition: var job })
         {
-            if ((LabelLimits.WhyNot(caller, job) ?? await WhyNotAfterAsync(caller, job, cancel)) is { } why) throw access.Refuse(change, why);
+            if ((LabelLimits.WhyNotInScope(caller, job) ?? await WhyUpstreamForbiddenAsync(caller, job, cancel)) is { } why) throw access.RecordDenial(change, why);
             if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(caller, job, cancel) is { } masked)
                 return new JobReply.Refused(masked);
-            if (await WhyAfterMirrorAsync(job, cancel) is { } mirror) return new JobReply.Refused(mirror);
+            if (await WhyUpstreamIsMirrorAsync(job, cancel) is { } mirror) return new JobReply.Refused(mirror);
         }
 
-        if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted) throw access.Refuse(change, restricted);
-        var signed = Signed(command, caller);
-        var present = caller.IsLimited || simulation is not null ? await FindAnyJobAsync(command.Job, cancel) : null;
+        if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted) throw access.RecordDenial(change, restricted);
+        var signed = WithCaller(command, caller);
+        var present = caller.IsLimitedToLabels || simulation is not null ? await FindUnfilteredJobAsync(command.Job, cancel) : null;
         if (await RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden) return hidden;
         return await ApplyAsync(right, change, () => SendRecordedAsync(signed, present, cancel), dry => dry.DecideAsync(signed, present, cancel), cancel);
     }
@@ -61,16 +61,16 @@ public sealed partial class GuardedClient(
 
         async Task<bool> DeleteAsync()
         {
-            if (access.Caller is not { IsLimited: true } by) return await whole.DeleteHistoryAsync(job, cancel);
+            if (access.Caller is not { IsLimitedToLabels: true } by) return await unguarded.DeleteHistoryAsync(job, cancel);
             if (!await IsOwnAsync(by)) return false;
-            await whole.DeleteHistoryAsync(job, cancel);
+            await unguarded.DeleteHistoryAsync(job, cancel);
             return true;
         }
 
         // The history has no labels, so ask the partition first. Also check the trash, because the Dkron API deletes the history right after the job.
         async Task<bool> IsOwnAsync(Caller by) =>
-            await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted
-            || (await FindDeletedAsync(job, cancel) is not null && await whole.FindJobAsync(job, cancel) is null);
+            await unguarded.SendAsync(WithCaller(new JobCommand.ResetCounters(job), by), cancel) is JobReply.Accepted
+            || (await FindDeletedAsync(job, cancel) is not null && await unguarded.FindJobAsync(job, cancel) is null);
     }
 
     public async Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel)
@@ -78,14 +78,14 @@ public sealed partial class GuardedClient(
         var change = new Change("job.delete-output", $"job/{job}", execution?.ToString() ?? "all executions");
         var caller = access.Demand(Right.Edit, change);
         // Executions of an earlier job with this name may be another team's.
-        if (caller.IsLimited && !(await MayDeleteHistoryAsync(caller, job, change, cancel) && await HasOwnJobAsync(job, cancel))) return null;
+        if (caller.IsLimitedToLabels && !(await MayDeleteHistoryAsync(caller, job, change, cancel) && await HasOwnJobAsync(job, cancel))) return null;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
         async Task<DeletedOutput?> DeleteAsync()
         {
             try
             {
-                return await whole.DeleteOutputAsync(job, execution, cancel);
+                return await unguarded.DeleteOutputAsync(job, execution, cancel);
             }
             catch (NotSupportedException e)
             {
@@ -96,13 +96,13 @@ public sealed partial class GuardedClient(
 
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
     {
-        var id = PauseRule.IdOf(pause.Label);
+        var id = PauseRule.GetId(pause.Label);
         var (right, change) = (RequiredRights.ForPause(id), new Change("pause.set", $"pause/{id}", pause));
-        var caller = await DemandPauseAsync(change, id, pause.Label, cancel);
+        var caller = await AuthorizePauseAsync(change, id, pause.Label, cancel);
         var signed = pause with
         {
             By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
-            ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.May(Right.Administer),
+            ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.HasRight(Right.Administer),
         };
         return await ApplyAsync(right, change, () => SendRecordedAsync(signed, cancel), SimulatePause, cancel);
     }
@@ -110,7 +110,7 @@ public sealed partial class GuardedClient(
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
         var change = new Change("pause.lift", $"pause/{id}");
-        await DemandPauseAsync(change, id, label: null, cancel);
+        await AuthorizePauseAsync(change, id, label: null, cancel);
         return await ApplyAsync(RequiredRights.ForPause(id), change, () => LiftRecordedAsync(id, cancel), SimulatePause, cancel);
     }
 
@@ -124,16 +124,16 @@ public sealed partial class GuardedClient(
     public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
     {
         var change = new Change(rejoin ? "node.rejoin" : "node.leave", $"node/{node}", why);
-        return ApplyAsync(Right.Administer, change, () => whole.LeaveAsync(node, rejoin, why, cancel), simulate: null, cancel);
+        return ApplyAsync(Right.Administer, change, () => unguarded.LeaveAsync(node, rejoin, why, cancel), simulate: null, cancel);
     }
 
     public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
-        return ApplyAsync(Right.Administer, new Change("node.down", $"node/{string.Join(',', nodes)}", why), DownThemAsync, simulate: null, cancel);
+        return ApplyAsync(Right.Administer, new Change("node.down", $"node/{string.Join(',', nodes)}", why), DownNodesAsync, simulate: null, cancel);
 
-        async Task<bool> DownThemAsync()
+        async Task<bool> DownNodesAsync()
         {
-            await whole.DownAsync(nodes, why, cancel);
+            await unguarded.DownAsync(nodes, why, cancel);
             return true;
         }
     }
@@ -143,7 +143,7 @@ public sealed partial class GuardedClient(
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
         access.Demand(Right.Administer, change);
         var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
-        var node = (await whole.ListNodesAsync(cancel)).Named(drain.Node, jobs);
+        var node = (await unguarded.ListNodesAsync(cancel)).GetByName(drain.Node, jobs);
         if (!node.Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' cannot be drained because it does not have the executor role.");
         return await ApplyAsync(Right.Administer, change, () => SendRecordedAsync(signed, node.Drain, cancel), SimulateDrain, cancel);
@@ -153,26 +153,26 @@ public sealed partial class GuardedClient(
         ApplyAsync(Right.Administer, new Change("node.undrain", $"node/{node}"), () => UndrainRecordedAsync(node, cancel), SimulateDrain, cancel);
 
     /// <param name="label">Null if the caller gave only the id, or for the cluster-wide pause.</param>
-    private async Task<Caller> DemandPauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
+    private async Task<Caller> AuthorizePauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
     {
         var caller = access.Demand(RequiredRights.ForPause(id), change);
-        var isOwn = caller.Labels.All(own => label is null ? PauseRule.IdOf(own) == id : own == label);
-        if (isOwn && !access.Restrictions.ConcernPauses(caller)) return caller;
-        var rule = (await whole.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
+        var isOwn = caller.Labels.All(own => label is null ? PauseRule.GetId(own) == id : own == label);
+        if (isOwn && !access.Restrictions.PausesCanRestrict(caller)) return caller;
+        var rule = (await unguarded.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
         var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
         var why = isOwn
-            ? access.Restrictions.WhyNotChange(caller, rule)
-            : $"'{caller.Name}' has the role {caller.Standing}, and {name} may also affect other jobs. Pause and resume jobs individually.";
-        return why is null ? caller : throw access.Refuse(change, why);
+            ? access.Restrictions.WhyNotChangeRule(caller, rule)
+            : $"'{caller.Name}' has the role {caller.RoleDescription}, and {name} may also affect other jobs. Pause and resume jobs individually.";
+        return why is null ? caller : throw access.RecordDenial(change, why);
     }
 
     private async Task<bool> MayDeleteHistoryAsync(Caller caller, JobId job, Change change, CancellationToken cancel)
     {
-        if (!caller.IsLimited) return true;
-        if (await IsInTrashOfOthersAsync(caller, job, cancel) && await HasOwnJobAsync(job, cancel))
-            throw access.Refuse(change,
+        if (!caller.IsLimitedToLabels) return true;
+        if (await HasTrashOutsideScopeAsync(caller, job, cancel) && await HasOwnJobAsync(job, cancel))
+            throw access.RecordDenial(change,
                 $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. Ask an editor with access to both jobs.");
-        return await RefuseOutsideLabelsAsync(Signed(new JobCommand.RestartTally(job), caller), await FindAnyJobAsync(job, cancel), change, cancel) is null;
+        return await RefuseOutsideLabelsAsync(WithCaller(new JobCommand.ResetCounters(job), caller), await FindUnfilteredJobAsync(job, cancel), change, cancel) is null;
     }
 
     private async Task<bool> HasOwnJobAsync(JobId job, CancellationToken cancel) =>
@@ -181,20 +181,20 @@ public sealed partial class GuardedClient(
     // The partition enforces the same rule, but its reply hides the job, so the audit log could not recognize it as a denial.
     private async Task<JobReply?> RefuseOutsideLabelsAsync(JobCommand signed, JobView? present, Change change, CancellationToken cancel)
     {
-        if (signed.Caller is not { IsLimited: true } caller) return null;
+        if (signed.Caller is not { IsLimitedToLabels: true } caller) return null;
         // A deleted job may still be running without being in the trash, so only its partition can authorize a kill.
-        if (present is null && signed is not JobCommand.Put && (signed is JobCommand.Kill || !await IsOnlyInTrashOfOthersAsync(caller, signed.Job, cancel)))
+        if (present is null && signed is not JobCommand.Put && (signed is JobCommand.Kill || !await HasOnlyTrashOutsideScopeAsync(caller, signed.Job, cancel)))
             return null;
-        var reply = LabelLimits.Refuse(signed, present?.Definition, present is null ? await whole.FindDeletedAsync(signed.Job, cancel) : null);
+        var reply = LabelLimits.CheckScope(signed, present?.Definition, present is null ? await unguarded.FindDeletedAsync(signed.Job, cancel) : null);
         if (reply is not null) AuditOutsideLabels(caller, change);
         return reply;
     }
 
     private void AuditOutsideLabels(Caller caller, Change change) =>
-        _ = access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing}, and the job is outside that label scope.");
+        _ = access.RecordDenial(change, $"'{caller.Name}' has the role {caller.RoleDescription}, and the job is outside that label scope.");
 
     // Anonymous commands carry no caller, so that nodes of every release can read them.
-    private JobCommand Signed(JobCommand command, Caller caller) => command switch
+    private JobCommand WithCaller(JobCommand command, Caller caller) => command switch
     {
         JobCommand.Pause pause => pause with
         {
@@ -202,29 +202,29 @@ public sealed partial class GuardedClient(
             By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
         },
         _ when caller.Kind == CallerKind.Anonymous => command,
-        JobCommand.Run run => run with { Caller = caller, By = access.By(run.By) },
-        JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.By(mark.By) },
+        JobCommand.Run run => run with { Caller = caller, By = access.FormatAuthor(run.By) },
+        JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.FormatAuthor(mark.By) },
         _ => command with { Caller = caller },
     };
 
     private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>
-        Masking.WhyNot(caller, job, stored: null) is null
+        Masking.WhyNotSavable(caller, job, stored: null) is null
             ? null
-            : Masking.WhyNot(caller, job, (await FindJobAsync(job.Name, cancel))?.Definition);
+            : Masking.WhyNotSavable(caller, job, (await FindJobAsync(job.Name, cancel))?.Definition);
 
     // A dependent job learns its upstream jobs' results, so new upstream jobs must be in the caller's scope. Existing dependencies stay allowed.
-    private async Task<string?> WhyNotAfterAsync(Caller caller, JobDefinition job, CancellationToken cancel)
+    private async Task<string?> WhyUpstreamForbiddenAsync(Caller caller, JobDefinition job, CancellationToken cancel)
     {
-        if (!caller.IsLimited || job.Schedule is not AfterSchedule after) return null;
+        if (!caller.IsLimitedToLabels || job.Schedule is not AfterSchedule after) return null;
         var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
         foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
-            if (await FindAnyJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
-                return $"'{caller.Name}' has the role {caller.Standing}, and '{parent}' is outside that label scope. "
+            if (await FindUnfilteredJobAsync(parent, cancel) is { } found ? !caller.CanAccess(found.Definition) : await HasTrashOutsideScopeAsync(caller, parent, cancel))
+                return $"'{caller.Name}' has the role {caller.RoleDescription}, and '{parent}' is outside that label scope. "
                     + $"Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
         return null;
     }
 
-    private async Task<string?> WhyAfterMirrorAsync(JobDefinition job, CancellationToken cancel)
+    private async Task<string?> WhyUpstreamIsMirrorAsync(JobDefinition job, CancellationToken cancel)
     {
         foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
         {
@@ -236,13 +236,13 @@ public sealed partial class GuardedClient(
         return null;
     }
 
-    private async Task<bool> IsInTrashOfOthersAsync(Caller caller, JobId job, CancellationToken cancel) =>
-        await whole.FindDeletedAsync(job, cancel) is { } deleted && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
+    private async Task<bool> HasTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
+        await unguarded.FindDeletedAsync(job, cancel) is { } deleted && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
 
-    private async Task<bool> IsOnlyInTrashOfOthersAsync(Caller caller, JobId job, CancellationToken cancel) =>
-        caller.IsLimited && await whole.FindDeletedAsync(job, cancel) is { } deleted && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
+    private async Task<bool> HasOnlyTrashOutsideScopeAsync(Caller caller, JobId job, CancellationToken cancel) =>
+        caller.IsLimitedToLabels && await unguarded.FindDeletedAsync(job, cancel) is { } deleted && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
 
-    private static string ActionOf(JobCommand command) => command switch
+    private static string GetAuditAction(JobCommand command) => command switch
     {
         JobCommand.Put { Restores: not null } => "job.restore",
         JobCommand.Put => "job.put",
@@ -254,7 +254,7 @@ public sealed partial class GuardedClient(
         JobCommand.MarkSucceeded => "job.mark-succeeded",
         JobCommand.Backfill => "job.backfill",
         JobCommand.CancelBackfill => "job.cancel-backfill",
-        JobCommand.RestartTally => "job.delete-history",
+        JobCommand.ResetCounters => "job.delete-history",
         JobCommand.ResetClock => "job.reset-clock",
         _ => throw new ArgumentOutOfRangeException(nameof(command), command.GetType().Name, "This command has no name."),
     };

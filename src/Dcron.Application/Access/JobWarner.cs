@@ -16,21 +16,21 @@ namespace Dcron.Application.Access;
 public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKeyedServices(Unguarded.Key)] IJobProjection all, TimeProvider clock)
 {
     // Job lists are read far more often than membership changes.
-    private static readonly TimeSpan KeepNodes = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NodeCacheLifetime = TimeSpan.FromSeconds(2);
 
     // Short, so that job lists stay responsive during a failover.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan NodeListTimeout = TimeSpan.FromMilliseconds(500);
 
-    private volatile Known nodes = new([], DateTimeOffset.MinValue);
+    private volatile CachedNodes nodes = new([], DateTimeOffset.MinValue);
 
     /// <summary>Returns the warnings of one job, which may have just been saved. Upstream jobs are read from the scheduler, because the read model may not have them yet.</summary>
-    public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
+    public async Task<ImmutableArray<string>> GetWarningsAsync(JobDefinition job, CancellationToken cancel)
     {
-        if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await ReadStoredAsync(cancel))(watched) : [];
+        if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await CreateStoredJobCheckAsync(cancel))(watched) : [];
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        var known = await NodesAsync(cancel);
-        var warnings = JobWarnings.Of(job.Demand, job.Schedule, known, Exists).AddRange(JobWarnings.OfOldExecutors(job, known));
-        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work), .. HealthOf(jobs.Current.Find(job.Name))];
+        var known = await GetCachedNodesAsync(cancel);
+        var warnings = JobWarnings.Collect(job.EffectiveTarget, job.Schedule, known, Exists).AddRange(JobWarnings.ForOldExecutors(job, known));
+        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.GetWarnings(job.Work), .. GetHealthWarnings(jobs.Current.Find(job.Name))];
 
         // Only the stored job's upstream jobs count, so that a preview cannot probe for the names of hidden jobs.
         bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
@@ -41,40 +41,40 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
 
     /// <summary>Returns a function that computes warnings for stored or accepted jobs from the latest read model. Call it once per batch.</summary>
     /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model decides.</param>
-    public async Task<Func<Target, Schedule, ImmutableArray<string>>> ReadAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
+    public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetCheckAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
     {
-        var (known, picture) = (await NodesAsync(cancel), all.Current);
-        return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
+        var (known, readModel) = (await GetCachedNodesAsync(cancel), all.Current);
+        return (target, schedule) => JobWarnings.Collect(target, schedule, known, parent => exists?.Invoke(parent) ?? readModel.Find(parent) is not null);
     }
 
     /// <summary>Returns a function that computes all warnings of a stored job. Call it once per list.</summary>
-    public async Task<Func<JobView, ImmutableArray<string>>> ReadStoredAsync(CancellationToken cancel)
+    public async Task<Func<JobView, ImmutableArray<string>>> CreateStoredJobCheckAsync(CancellationToken cancel)
     {
-        var (warn, known) = (await ReadAsync(cancel), await NodesAsync(cancel));
+        var (warn, known) = (await CreateTargetCheckAsync(cancel), await GetCachedNodesAsync(cancel));
         var availability = new NodeAvailability(known, clock.GetUtcNow());
         return view =>
         {
             var job = view.Definition;
-            var warnings = job.Crontab is null ? warn(job.Demand, job.Schedule) : JobWarnings.OfWatched(view, availability);
-            warnings = warnings.AddRange(JobWarnings.OfOldExecutors(job, known)).AddRange(WarnIfPassed(job.Name, job.Schedule));
-            return [.. warnings, .. SecretReferences.Warnings(job.Work), .. HealthOf(view)];
+            var warnings = job.Crontab is null ? warn(job.EffectiveTarget, job.Schedule) : JobWarnings.ForWatchedJob(view, availability);
+            warnings = warnings.AddRange(JobWarnings.ForOldExecutors(job, known)).AddRange(WarnIfPassed(job.Name, job.Schedule));
+            return [.. warnings, .. SecretReferences.GetWarnings(job.Work), .. GetHealthWarnings(view)];
         };
     }
 
     /// <summary>Call this once per list, not once per job.</summary>
-    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) => BlockersOf(await NodesAsync(cancel));
+    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) => CreateBlockers(await GetCachedNodesAsync(cancel));
 
     /// <summary>Does not wait: uses the cached nodes, and refreshes them in the background for the next call.</summary>
     public JobBlockers LatestBlockers()
     {
-        _ = NodesAsync(CancellationToken.None);
-        return BlockersOf(nodes.All);
+        _ = GetCachedNodesAsync(CancellationToken.None);
+        return CreateBlockers(nodes.All);
     }
 
-    public JobBlockers BlockersOf(ImmutableArray<NodeView> known)
+    public JobBlockers CreateBlockers(ImmutableArray<NodeView> known)
     {
-        var picture = all.Current;
-        return new JobBlockers(known, parent => picture.Find(parent) is not null, clock.GetUtcNow());
+        var readModel = all.Current;
+        return new JobBlockers(known, parent => readModel.Find(parent) is not null, clock.GetUtcNow());
     }
 
     /// <summary>Warns about a one-off job whose time had already passed when it was saved.</summary>
@@ -82,18 +82,18 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];
 
     // Omits problems that job lists already show as the last outcome or as the state.
-    private static IEnumerable<string> HealthOf(JobView? job) =>
-        job is { Pause: null, Fault: null } && JobFindings.Of(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
+    private static IEnumerable<string> GetHealthWarnings(JobView? job) =>
+        job is { Pause: null, Fault: null } && JobFindings.Evaluate(job, null) is { Finding: { Code: not ("failed" or "lost" or "no-node") } finding }
             ? [$"health: {finding.Cause}"]
             : [];
 
-    private async Task<ImmutableArray<NodeView>> NodesAsync(CancellationToken cancel)
+    private async Task<ImmutableArray<NodeView>> GetCachedNodesAsync(CancellationToken cancel)
     {
         var (before, now) = (nodes, clock.GetUtcNow());
-        if (now - before.At < KeepNodes && now >= before.At) return before.All;
+        if (now - before.At < NodeCacheLifetime && now >= before.At) return before.All;
         try
         {
-            nodes = new Known(await client.ListNodesAsync(cancel).WaitAsync(Patience, clock, cancel), now);
+            nodes = new CachedNodes(await client.ListNodesAsync(cancel).WaitAsync(NodeListTimeout, clock, cancel), now);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or TimeoutException)
         {
@@ -103,5 +103,5 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         return nodes.All;
     }
 
-    private sealed record Known(ImmutableArray<NodeView> All, DateTimeOffset At);
+    private sealed record CachedNodes(ImmutableArray<NodeView> All, DateTimeOffset At);
 }

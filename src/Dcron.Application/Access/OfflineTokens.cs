@@ -12,14 +12,14 @@ public sealed class OfflineTokens(string dataDir, TimeProvider clock)
     private readonly Lock gate = new();
     private readonly string path = Path.Combine(dataDir, "keys", "token-hashes");
 
-    public void Follow(TokenCopy copy) => copy.Changed += (_, _) => _ = Task.Run(() =>
+    public void SaveOnChange(TokenCopy copy) => copy.Changed += (_, _) => _ = Task.Run(() =>
     {
-        lock (gate) Save(copy.Book);
+        lock (gate) Save(copy.Tokens);
     });
 
     public void Save(TokenState tokens)
     {
-        var valid = tokens.All.Where(token => token.Use == TokenUse.Api && token.WhyNot(clock.GetUtcNow()) is null);
+        var valid = tokens.All.Where(token => token.Use == TokenUse.Api && token.WhyNotValid(clock.GetUtcNow()) is null);
         var text = string.Concat(valid.Select(token => $"{token.Hash} {(token.ExpiresAt ?? DateTimeOffset.MaxValue).ToUnixTimeSeconds()}\n"));
         if (text == Read()) return;
         try

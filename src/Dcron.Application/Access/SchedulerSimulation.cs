@@ -10,7 +10,7 @@ namespace Dcron.Application.Access;
 
 /// <summary>Simulates the scheduler for one dry run: it applies the scheduler's rules and changes nothing. Later commands see the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.</summary>
 /// <param name="jobs">All jobs, regardless of the caller's labels.</param>
-internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection jobs, DateTimeOffset now)
+internal sealed class SchedulerSimulation(IDcronClient unguarded, IJobProjection jobs, DateTimeOffset now)
 {
     private readonly Lock gate = new();
     private readonly HashSet<JobId> created = [];
@@ -23,20 +23,20 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
         var wanted = (command as JobCommand.Put)?.Definition;
         var context = new PlanningContext(now, TimeSpan.Zero, TimeSpan.Zero, [])
         {
-            Calendars = wanted?.Calendars.Any() == true ? await CalendarsAsync(cancel) : CalendarCatalogue.Empty,
-            PauseRules = command is JobCommand.Resume ? new(0, await OnceAsync(ref pauses, () => whole.ListPausesAsync(cancel))) : PauseRules.None,
+            Calendars = wanted?.Calendars.Any() == true ? await GetCalendarsAsync(cancel) : CalendarCatalogue.Empty,
+            PauseRules = command is JobCommand.Resume ? new(0, await ReadOnceAsync(ref pauses, () => unguarded.ListPausesAsync(cancel))) : PauseRules.None,
             Fault = present?.Fault,
         };
         var graph = (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
-            ? await OnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
+            ? await ReadOnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
             : null;
-        var state = StateOf(present);
-        var reply = WatchedJobs.Refuse(command, state, hasDeclared: _ => true) ?? JobDecisions.Decide(state, command, context).Reply!;
+        var state = ToJobState(present);
+        var reply = WatchedJobs.RefuseIfRestricted(command, state, hasDeclared: _ => true) ?? JobDecisions.Decide(state, command, context).Reply!;
         lock (gate)
         {
             if (wanted is null) return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
-            if (graph?.Refuse(wanted.Name, ParentsOf(wanted)) is { } cycle) return cycle;
-            if (reply is JobReply.Accepted) graph?.Settle(wanted.Name, 0, ParentsOf(wanted));
+            if (graph?.RefuseIfCyclic(wanted.Name, ParentsOf(wanted)) is { } cycle) return cycle;
+            if (reply is JobReply.Accepted) graph?.Commit(wanted.Name, 0, ParentsOf(wanted));
             if (reply is JobReply.Accepted { Change: JobChange.Created }) created.Add(wanted.Name);
             return reply;
         }
@@ -44,7 +44,7 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
 
     public async Task<CalendarReply> DecideAsync(CalendarCommand command, CancellationToken cancel)
     {
-        var known = await CalendarsAsync(cancel);
+        var known = await GetCalendarsAsync(cancel);
         var decision = CalendarRules.Decide(known, command);
         if (decision.Change == JobChange.Deleted)
         {
@@ -59,24 +59,24 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
 
     private static ImmutableArray<JobId> ParentsOf(JobDefinition job) => job.Schedule is AfterSchedule after ? after.Jobs : [];
 
-    private JobState? StateOf(JobView? job) => job is null ? null : new JobState
+    private JobState? ToJobState(JobView? job) => job is null ? null : new JobState
     {
         Definition = job.Definition, Revision = job.Revision, CreatedAt = job.CreatedAt, UpdatedAt = job.UpdatedAt, Pause = job.Pause,
         Cursor = Instants.Later(now, job.Cursor), Backfill = job.Backfill,
     };
 
-    private Task<CalendarCatalogue> CalendarsAsync(CancellationToken cancel) => OnceAsync(ref calendars, () => whole.ReadCalendarsAsync(cancel));
+    private Task<CalendarCatalogue> GetCalendarsAsync(CancellationToken cancel) => ReadOnceAsync(ref calendars, () => unguarded.ReadCalendarsAsync(cancel));
 
     private async Task<DependencyGraph> ReadDependenciesAsync(CancellationToken cancel)
     {
         var graph = new DependencyGraph();
         foreach (var job in (await jobs.FreshAsync(cancel)).Jobs)
-            if (job.Definition.Schedule is AfterSchedule after) graph.Settle(job.Definition.Name, 0, after.Jobs);
+            if (job.Definition.Schedule is AfterSchedule after) graph.Commit(job.Definition.Name, 0, after.Jobs);
         return graph;
     }
 
     // A failed read is retried, so that a dry run survives a failover.
-    private Task<T> OnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
+    private Task<T> ReadOnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
     {
         lock (gate) return known is null or { IsFaulted: true } ? known = read() : known;
     }

@@ -5,7 +5,7 @@ namespace Dcron.Application.Access;
 /// <summary>Detects the end of a sign-in: immediately on revocation, and within a second of expiry.</summary>
 internal sealed class SignInWatch : IDisposable
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     // Not disposed: it holds no resources, and a check may still be running when the watch is disposed.
     private readonly CancellationTokenSource ended = new();
@@ -16,20 +16,20 @@ internal sealed class SignInWatch : IDisposable
     public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
     {
         (this.hasEnded, this.tokens) = (hasEnded, tokens);
-        tokens.Changed += Look;
-        timer = clock.CreateTimer(_ => Look(this, EventArgs.Empty), null, TimeSpan.Zero, LookEvery);
+        tokens.Changed += CancelIfEnded;
+        timer = clock.CreateTimer(_ => CancelIfEnded(this, EventArgs.Empty), null, TimeSpan.Zero, PollInterval);
     }
 
     public CancellationToken Ended => ended.Token;
 
     public void Dispose()
     {
-        tokens.Changed -= Look;
+        tokens.Changed -= CancelIfEnded;
         timer.Dispose();
     }
 
     // Cancel asynchronously: this may be an actor's thread, which must not run the callbacks.
-    private void Look(object? sender, EventArgs e)
+    private void CancelIfEnded(object? sender, EventArgs e)
     {
         if (hasEnded()) _ = ended.CancelAsync();
     }

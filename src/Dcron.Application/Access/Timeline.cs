@@ -13,9 +13,9 @@ namespace Dcron.Application.Access;
 public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
     // Each calendar costs a request. They rarely change, and a chart may be slightly stale.
-    private static readonly TimeSpan KeepCalendars = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan CalendarCacheLifetime = TimeSpan.FromSeconds(30);
 
-    private volatile Known calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
+    private volatile CachedCalendars calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
 
     /// <param name="job">Null for all jobs.</param>
     /// <exception cref="ArgumentException">The range has no steps, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
@@ -28,44 +28,44 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
     }
 
     /// <summary>Lists the jobs with a future due time in the half-open range, each once, earliest first.</summary>
-    public async Task<ImmutableArray<JobDue>> DueAsync(DateTimeOffset from, DateTimeOffset to, JobId? job, int most, CancellationToken cancel)
+    public async Task<ImmutableArray<JobDue>> ListDueJobsAsync(DateTimeOffset from, DateTimeOffset to, JobId? job, int limit, CancellationToken cancel)
     {
         var now = clock.GetUtcNow();
         if (to <= now) return [];
-        var planned = Planned(job, await CalendarsAsync(now, cancel));
-        return await Task.Run(() => DuePlan.JobsDue(planned, from, to, now, most, cancel), cancel);
+        var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
+        return await Task.Run(() => DuePlan.FindJobsDue(planned, from, to, now, limit, cancel), cancel);
     }
 
     private async Task<DuePlan> PlanAsync(HistoryChart past, JobId? job, DateTimeOffset now, CancellationToken cancel)
     {
-        var planned = Planned(job, await CalendarsAsync(now, cancel));
-        return await Task.Run(() => DuePlan.Of(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel), cancel);
+        var planned = GetPlannedJobs(job, await GetCachedCalendarsAsync(now, cancel));
+        return await Task.Run(() => DuePlan.Compute(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel), cancel);
     }
 
-    private IEnumerable<(JobDefinition Job, Pause? Pause)> Planned(JobId? job, CalendarCatalogue known) =>
-        Views(job).Where(v => v.Fault is null).Select(v => (v.Definition.Bind(known), WithCooldown(v)));
+    private IEnumerable<(JobDefinition Job, Pause? Pause)> GetPlannedJobs(JobId? job, CalendarCatalogue known) =>
+        SelectJobs(job).Where(v => v.Fault is null).Select(v => (v.Definition.BindCalendars(known), WithCooldown(v)));
 
     // For planning, a cooldown is equivalent to a timed pause.
     private static Pause? WithCooldown(JobView job) =>
         job.CooldownUntil is { } until && (job.Pause is null || job.Pause.Until < until) ? new Pause(job.UpdatedAt, "") { Until = until } : job.Pause;
 
-    private IEnumerable<JobView> Views(JobId? job)
+    private IEnumerable<JobView> SelectJobs(JobId? job)
     {
         if (job is not { } name) return jobs.Current.Jobs;
         return jobs.Current.Find(name) is { } one ? [one] : [];
     }
 
     // Keeps the previous calendars while no scheduler is available.
-    private async Task<CalendarCatalogue> CalendarsAsync(DateTimeOffset now, CancellationToken cancel)
+    private async Task<CalendarCatalogue> GetCachedCalendarsAsync(DateTimeOffset now, CancellationToken cancel)
     {
         var before = calendars;
-        if (now >= before.At && now - before.At < KeepCalendars) return before.All;
+        if (now >= before.At && now - before.At < CalendarCacheLifetime) return before.All;
         try
         {
             var found = new List<CalendarDefinition>();
             foreach (var summary in await client.ListCalendarsAsync(cancel))
                 if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar) found.Add(calendar);
-            calendars = new Known(CalendarCatalogue.Of(0, found), now);
+            calendars = new CachedCalendars(CalendarCatalogue.Create(0, found), now);
         }
         catch (SchedulerUnavailableException)
         {
@@ -75,7 +75,7 @@ public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvi
         return calendars.All;
     }
 
-    private sealed record Known(CalendarCatalogue All, DateTimeOffset At);
+    private sealed record CachedCalendars(CalendarCatalogue All, DateTimeOffset At);
 }
 
 /// <param name="JobsLeftOut">How many jobs are missing from the planned counts because there were too many due times.</param>

@@ -23,7 +23,7 @@ public sealed record IssuedToken(string Text, AccessToken Token)
 internal static class TokenAnswers
 {
     /// <exception cref="RefusalException">The request was rejected.</exception>
-    public static TokenAnswer Accepted(this TokenAnswer answer) => answer.Refusal is not { } why ? answer : throw new RefusalException(answer.Fault switch
+    public static TokenAnswer EnsureAccepted(this TokenAnswer answer) => answer.Refusal is not { } why ? answer : throw new RefusalException(answer.Fault switch
     {
         TokenFault.NotFound => ProblemKind.TokenNotFound,
         TokenFault.Denied => ProblemKind.Forbidden,

@@ -9,16 +9,16 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Access;
 
 /// <summary>Token operations for the API and the UI. Each may throw <see cref="RefusalException"/>.</summary>
-public sealed class TokenService(CallerContext access, ITokenClient keeper, TokenFactory mint)
+public sealed class TokenService(CallerContext access, ITokenClient tokenClient, TokenFactory factory)
 {
-    /// <param name="lasts">Null if the token never expires.</param>
-    public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lasts, CancellationToken cancel)
+    /// <param name="lifetime">Null if the token never expires.</param>
+    public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lifetime, CancellationToken cancel)
     {
-        var wish = new TokenRequest(name, role, labels, lasts);
-        RefusalException.ThrowIfAny(wish.Problems());
-        var secret = mint.New(TokenUse.Api);
-        var change = new Change("token.create", $"token/{name}", wish);
-        var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, wish), cancel);
+        var request = new TokenRequest(name, role, labels, lifetime);
+        RefusalException.ThrowIfAny(request.Validate());
+        var secret = factory.New(TokenUse.Api);
+        var change = new Change("token.create", $"token/{name}", request);
+        var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, request), cancel);
         return new IssuedToken(secret.Text, answer.Tokens[0]);
     }
 
@@ -27,17 +27,17 @@ public sealed class TokenService(CallerContext access, ITokenClient keeper, Toke
     {
         var caller = access.Demand(Right.OwnTokens);
         // Reports this node's recent token use first, so that the last-used times are current.
-        await keeper.RefreshAsync(cancel);
-        return (await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Accepted().Tokens;
+        await tokenClient.RefreshAsync(cancel);
+        return (await tokenClient.SendAsync(new TokenCommand.List(caller), cancel)).EnsureAccepted().Tokens;
     }
 
     public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
     {
         // A user who found a leaked token may pass all of it. Keep its secret out of messages and the audit log.
-        var named = Token.TryParse(idOrName, out var whole, out _) ? whole.Id : Excerpt.Of(idOrName);
+        var named = Token.TryParse(idOrName, out var token, out _) ? token.Id : Excerpt.Shorten(idOrName);
         return ChangeAsync(new Change("token.revoke", $"token/{named}"), by => new TokenCommand.Revoke(by, named), cancel);
     }
 
     private async Task<TokenAnswer> ChangeAsync(Change change, Func<Caller, TokenCommand> command, CancellationToken cancel) =>
-        (await access.ChangeAsync(Right.OwnTokens, change, () => keeper.SendAsync(command(access.Caller!), cancel), cancel)).Accepted();
+        (await access.ChangeAsync(Right.OwnTokens, change, () => tokenClient.SendAsync(command(access.Caller!), cancel), cancel)).EnsureAccepted();
 }

@@ -10,22 +10,22 @@ using Dcron.Core.Jobs;
 namespace Dcron.Application.Alerts;
 
 /// <summary>Alert operations for the API and the UI.</summary>
-public sealed class AlertService(CallerContext access, IAlertClient keeper, TimeProvider clock)
+public sealed class AlertService(CallerContext access, IAlertClient alertClient, TimeProvider clock)
 {
-    private static readonly TimeSpan TestedWithin = TimeSpan.FromSeconds(40);
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan TestTimeout = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     /// <summary>A label-restricted caller sees their own jobs' alerts and delivery states, but no names of other jobs.</summary>
     public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "", JobLabel? label = null)
     {
         var caller = access.Demand(Right.See);
         var labels = label is { } wanted ? caller.Labels.Add(wanted) : caller.Labels;
-        var shown = await keeper.AskAsync(new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
-        return !caller.IsLimited ? shown : shown with
+        var shown = await alertClient.AskAsync(new ShowAlerts(labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
+        return !caller.IsLimitedToLabels ? shown : shown with
         {
             Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
-            Open = [.. shown.Open.Select(WithoutOthers)],
-            Alerts = [.. shown.Alerts.Select(WithoutOthers)],
+            Open = [.. shown.Open.Select(HideOtherJobs)],
+            Alerts = [.. shown.Alerts.Select(HideOtherJobs)],
             Deliveries = [.. shown.Deliveries.Where(delivery => !delivery.Alerts.IsEmpty).Select(delivery => delivery with { Title = "" })],
         };
     }
@@ -36,23 +36,23 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     {
         var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None)
         {
-            ShortName = job?.Crontab is null ? "" : WatchedNames.ShortOf(job.Name.Value),
+            ShortName = job?.Crontab is null ? "" : WatchedNames.GetShortName(job.Name.Value),
         };
-        var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Of(channel)}");
-        var made = await access.ChangeAsync(Right.Administer, change, () => keeper.AskAsync(test, cancel), cancel);
+        var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Shorten(channel)}");
+        var made = await access.ChangeAsync(Right.Administer, change, () => alertClient.AskAsync(test, cancel), cancel);
         var (tests, since) = (made.Deliveries, clock.GetTimestamp());
-        while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestedWithin)
+        while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)
         {
-            await Task.Delay(LookAgain, clock, cancel);
+            await Task.Delay(PollInterval, clock, cancel);
             var all = (await ShowAsync(null, null, 0, cancel)).Deliveries;
             tests = [.. tests.Select(known => all.FirstOrDefault(delivery => delivery.Id == known.Id, known))];
         }
 
-        return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
+        return (tests, tests.IsEmpty ? WhyNothingSent(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
     // The cause of a dependency skip names upstream jobs. Earlier releases stored no reason; their only other skips were misfires and overlaps.
-    internal static Alert WithoutOthers(Alert alert) => alert with
+    internal static Alert HideOtherJobs(Alert alert) => alert with
     {
         Downstream = [],
         Cause = alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream or MissReason.Unclassified }
@@ -61,12 +61,12 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
             : alert.Cause,
     };
 
-    private static string WhyNone(TestAlert test, List<string> channels) => test switch
+    private static string WhyNothingSent(TestAlert test, List<string> channels) => test switch
     {
         _ when channels.Count == 0 =>
             "No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.",
         { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
-            $"Unknown channel '{Excerpt.Of(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
+            $"Unknown channel '{Excerpt.Shorten(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
         { Job.Length: > 0 } =>
             $"No channel receives alerts for job '{test.Job}': it matches no filter, or it has no owner.email for a channel that emails owners.",
         _ => "Nothing was sent. To test a channel that emails owners, use 'dcron alert test --job NAME'. To test a digest, specify its channel.",

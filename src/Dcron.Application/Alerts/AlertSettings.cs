@@ -18,7 +18,7 @@ public sealed class AlertSettings
     public required IReadOnlyDictionary<string, HttpTarget> Targets { get; init; }
 
     /// <inheritdoc cref="Targets"/>
-    public required IReadOnlyDictionary<string, DigestSettings> Letters { get; init; }
+    public required IReadOnlyDictionary<string, DigestSettings> Digests { get; init; }
 
     /// <summary>The time zone for times in notifications, keyed by channel name.</summary>
     public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
@@ -27,7 +27,7 @@ public sealed class AlertSettings
     public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
 
     /// <summary>Why a managed channel cannot send, keyed by channel name.</summary>
-    public IReadOnlyDictionary<string, string> Broken { get; init; } = ImmutableDictionary<string, string>.Empty;
+    public IReadOnlyDictionary<string, string> BrokenChannels { get; init; } = ImmutableDictionary<string, string>.Empty;
 
     /// <summary>The directory with the encryption keys of managed channels, relative to the data directory.</summary>
     public required string KeyDir { get; init; }
@@ -35,8 +35,8 @@ public sealed class AlertSettings
     /// <summary>Reads a managed channel with the rules and defaults of these settings.</summary>
     public required ChannelReader ReadChannel { get; init; }
 
-    public required Uri? Heartbeat { get; init; }
-    public required TimeSpan HeartbeatEvery { get; init; }
+    public required Uri? HeartbeatUrl { get; init; }
+    public required TimeSpan HeartbeatInterval { get; init; }
     public required TimeSpan OutageGrace { get; init; }
 }
 

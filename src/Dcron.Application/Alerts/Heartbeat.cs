@@ -13,16 +13,16 @@ public sealed partial class Heartbeat(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var probe = services.GetRequiredService<IOutageProbe>();
-        using var timer = new PeriodicTimer(settings.Value.HeartbeatEvery, clock);
-        using var reloads = settings.Subscribe(current => timer.Retime(current.HeartbeatEvery));
+        using var timer = new PeriodicTimer(settings.Value.HeartbeatInterval, clock);
+        using var reloads = settings.Subscribe(current => timer.SetPeriodIfChanged(current.HeartbeatInterval));
         do
         {
             try
             {
-                if (settings.Value.Heartbeat is not { } url) continue;
-                if (await probe.LookAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false } || !probe.IsSpokesman) continue;
+                if (settings.Value.HeartbeatUrl is not { } url) continue;
+                if (await probe.CheckAsync(stoppingToken) is not { Scheduler: null, Store: null, IsStalled: false } || !probe.IsNotifyingNode) continue;
                 var receipt = await http.SendAsync(new HttpTarget { Url = url, Method = HttpMethod.Get }, [], null, stoppingToken);
-                AlertMeters.Beat(receipt.State == DeliveryState.Delivered);
+                AlertMeters.RecordHeartbeat(receipt.State == DeliveryState.Delivered);
                 if (receipt.State != DeliveryState.Delivered) Missed(log, receipt.Detail);
             }
             catch (Exception e) when (!stoppingToken.IsCancellationRequested)

@@ -25,9 +25,9 @@ public sealed record Outage(string? Scheduler, string? Store, string? Warning)
 public interface IOutageProbe
 {
     /// <summary>Whether this node sends the outage notifications.</summary>
-    bool IsSpokesman { get; }
+    bool IsNotifyingNode { get; }
 
-    Task<Outage> LookAsync(CancellationToken cancel);
+    Task<Outage> CheckAsync(CancellationToken cancel);
 }
 
 /// <summary>Checks whether the scheduler and the store are available.</summary>
@@ -35,10 +35,10 @@ public sealed class OutageProbe(
     ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? store = null) : IOutageProbe
 {
     // An idle cluster writes nothing, so it needs a query to notice that its store is down.
-    private static readonly ExecutionQuery Nothing = new() { Job = JobId.Of("dcron-store-probe") };
+    private static readonly ExecutionQuery ProbeQuery = new() { Job = JobId.Of("dcron-store-probe") };
 
     /// <summary>One of the reachable nodes notifies: the oldest scheduler node, or else the oldest API node.</summary>
-    public bool IsSpokesman
+    public bool IsNotifyingNode
     {
         get
         {
@@ -51,9 +51,9 @@ public sealed class OutageProbe(
         }
     }
 
-    public async Task<Outage> LookAsync(CancellationToken cancel)
+    public async Task<Outage> CheckAsync(CancellationToken cancel)
     {
-        var reading = options.IsScheduler ? ReadAsync(cancel) : Task.FromResult<string?>(null);
+        var reading = options.IsScheduler ? CheckHistoryAsync(cancel) : Task.FromResult<string?>(null);
         var warning = store?.Latest is { IsHealthy: false } health ? $"{health.Description.TrimEnd('.')}. {health.Remedy}" : null;
         try
         {
@@ -74,13 +74,13 @@ public sealed class OutageProbe(
         }
     }
 
-    private async Task<string?> ReadAsync(CancellationToken cancel)
+    private async Task<string?> CheckHistoryAsync(CancellationToken cancel)
     {
         try
         {
             var histories = await client.CheckHistoryAsync(cancel);
             if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why) return Redaction.HideInText(why);
-            await client.FindExecutionsAsync(Nothing, null, 1, cancel);
+            await client.FindExecutionsAsync(ProbeQuery, null, 1, cancel);
             return null;
         }
         catch (SchedulerUnavailableException e)

@@ -8,56 +8,56 @@ namespace Dcron.Application.Alerts;
 /// <summary>Persists the outage alerts that this node sends itself. After a restart, it neither repeats them nor omits their resolution.</summary>
 public sealed partial class OutageState
 {
-    private static readonly JsonSerializerOptions Form = new() { IgnoreReadOnlyProperties = true, RespectRequiredConstructorParameters = true };
+    private static readonly JsonSerializerOptions JsonOptions = new() { IgnoreReadOnlyProperties = true, RespectRequiredConstructorParameters = true };
 
     private readonly ApplicationOptions options;
     private readonly ILogger log;
 
     public OutageState(ApplicationOptions options, ILogger<OutageState> log)
     {
-        (this.options, this.log, Book) = (options, log, new AlertState(options.NodeName));
-        Guarded(() => Book.Apply((File.Exists(FilePath) ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), Form) : null) ?? new()));
-        HasNews = Book.Alerts.Count > 0;
+        (this.options, this.log, State) = (options, log, new AlertState(options.NodeName));
+        TryFileOperation(() => State.Apply((File.Exists(FilePath) ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), JsonOptions) : null) ?? new()));
+        HasUnrecordedChanges = State.Alerts.Count > 0;
     }
 
-    public AlertState Book { get; private set; }
+    public AlertState State { get; private set; }
 
     /// <summary>When each outage began. It is kept here because an outage can outlast several host restarts within one process.</summary>
     internal ClusterIncidents Incidents { get; } = new();
 
     /// <summary>Whether there are alerts or deliveries that the scheduler has not recorded.</summary>
-    public bool HasNews { get; private set; }
+    public bool HasUnrecordedChanges { get; private set; }
 
     private string FilePath => Path.Combine(options.DataDir, "outage.json");
 
     public void Write(AlertEntry entry)
     {
         if (entry.IsEmpty) return;
-        Book.Apply(entry);
-        HasNews = true;
+        State.Apply(entry);
+        HasUnrecordedChanges = true;
         Save();
     }
 
-    public void NoteRecorded()
+    public void MarkRecorded()
     {
-        HasNews = false;
-        if (Book.Deliveries.Values.Any(delivery => !delivery.IsOver) || Book.Watches.Values.Any(watch => !watch.Open.IsEmpty)) return;
-        Book = new AlertState(options.NodeName);
-        Guarded(() => File.Delete(FilePath));
+        HasUnrecordedChanges = false;
+        if (State.Deliveries.Values.Any(delivery => !delivery.IsOver) || State.Watches.Values.Any(watch => !watch.Open.IsEmpty)) return;
+        State = new AlertState(options.NodeName);
+        TryFileOperation(() => File.Delete(FilePath));
     }
 
-    private void Save() => Guarded(() =>
+    private void Save() => TryFileOperation(() =>
     {
         PrivateFile.CreateFolder(options.DataDir);
-        PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(Book.Whole, Form));
+        PrivateFile.Write(FilePath, JsonSerializer.SerializeToUtf8Bytes(State.Snapshot, JsonOptions));
     });
 
     // File errors must not block alerts: a full disk may be the very incident to report.
-    private void Guarded(Action use)
+    private void TryFileOperation(Action operation)
     {
         try
         {
-            use();
+            operation();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
         {

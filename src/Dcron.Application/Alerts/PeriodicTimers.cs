@@ -3,7 +3,7 @@ namespace Dcron.Application.Alerts;
 internal static class PeriodicTimers
 {
     /// <summary>Setting the period restarts the timer, so frequent reloads would otherwise keep it from ever firing.</summary>
-    public static void Retime(this PeriodicTimer timer, TimeSpan period)
+    public static void SetPeriodIfChanged(this PeriodicTimer timer, TimeSpan period)
     {
         if (timer.Period != period) timer.Period = period;
     }

@@ -13,22 +13,22 @@ namespace Dcron.Application.Audit;
 /// <summary>Adds a resource's documents before and after a change to an audit entry, masked as for a viewer.</summary>
 internal static class AuditDocuments
 {
-    public static AuditEntry With(AuditEntry entry, JobView? job, JobCommand? command)
+    public static AuditEntry WithJob(AuditEntry entry, JobView? job, JobCommand? command)
     {
         var (before, after) = (job?.Definition, (command as JobCommand.Put)?.Definition);
         entry = entry with { RevisionBefore = job?.Revision, Labels = (before ?? after)?.Labels ?? entry.Labels };
-        if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = Masked(before), After = Masked(after) };
+        if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = ToMaskedJson(before), After = ToMaskedJson(after) };
         if (before is null || after is null) return entry;
 
         // Compare the unmasked documents, or a changed password would look like no change.
-        var changed = string.Join(", ", Changed("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after))));
-        return entry.Ended(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
+        var changed = string.Join(", ", ChangedPaths("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after))));
+        return entry.WithOutcome(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
         {
             Labels = before.Labels.Intersect(after.Labels).ToImmutableSortedDictionary(),
         };
     }
 
-    public static AuditEntry With(AuditEntry entry, CalendarDefinition? before, CalendarCommand command)
+    public static AuditEntry WithCalendar(AuditEntry entry, CalendarDefinition? before, CalendarCommand command)
     {
         var after = command switch
         {
@@ -39,12 +39,12 @@ internal static class AuditDocuments
         return entry with { Before = before is null ? null : CalendarDocument.ToJson(before), After = after is null ? null : CalendarDocument.ToJson(after) };
     }
 
-    private static string? Masked(JobDefinition? job) => job is null ? null : JobDocument.ToJson(Masking.Of(job));
+    private static string? ToMaskedJson(JobDefinition? job) => job is null ? null : JobDocument.ToJson(Masking.Apply(job));
 
-    private static IEnumerable<string> Changed(string path, JsonNode? before, JsonNode? after) => (before, after) switch
+    private static IEnumerable<string> ChangedPaths(string path, JsonNode? before, JsonNode? after) => (before, after) switch
     {
         (JsonObject was, JsonObject now) =>
-            was.Concat(now).Select(member => member.Key).Distinct().SelectMany(name => Changed($"{path}.{name}", was[name], now[name])),
+            was.Concat(now).Select(member => member.Key).Distinct().SelectMany(name => ChangedPaths($"{path}.{name}", was[name], now[name])),
         _ => JsonNode.DeepEquals(before, after) ? [] : [path[1..]],
     };
 }

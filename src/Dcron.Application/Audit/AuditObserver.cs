@@ -15,34 +15,34 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
 
     public async Task<T> ChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel)
     {
-        var asked = await WithThingAsync(Entry(access, change.Action, change.Thing, AuditWords.Asked(change.Command)), change, cancel);
+        var asked = await WithResourceAsync(CreateEntry(access, change.Action, change.Resource, AuditDetails.DescribeCommand(change.Command)), change, cancel);
         Task<T>? begun = null;
         try
         {
-            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer, access.Caller), cancel);
+            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditDetails.WithResult(entry, answer, access.Caller), cancel);
         }
-        catch (SchedulerUnavailableException) when (begun is null && CannotWait(change.Action))
+        catch (SchedulerUnavailableException) when (begun is null && IsEmergencyAction(change.Action))
         {
-            audit.Note(asked.Ended(AuditOutcome.Unknown, "forwarded although the audit log was unavailable"));
+            audit.RecordEvent(asked.WithOutcome(AuditOutcome.Unknown, "forwarded although the audit log was unavailable"));
             return await act();
         }
     }
 
-    public void Refused(CallerContext access, string action, string thing, string reason) =>
-        audit.Note(Entry(access, action, thing).Ended(AuditOutcome.Denied, reason));
+    public void OnDenied(CallerContext access, string action, string thing, string reason) =>
+        audit.RecordEvent(CreateEntry(access, action, thing).WithOutcome(AuditOutcome.Denied, reason));
 
-    private static AuditEntry Entry(CallerContext access, string action, string thing, string detail = "") =>
-        new AuditEntry(access.Caller.ForAudit(access.From, access.Door), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
+    private static AuditEntry CreateEntry(CallerContext access, string action, string thing, string detail = "") =>
+        new AuditEntry(access.Caller.ForAudit(access.RemoteAddress, access.Interface), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
 
     // These actions proceed without the audit log: they repair a cluster without a scheduler, lock out an intruder, or save the data of a full store.
-    private static bool CannotWait(string action) =>
+    private static bool IsEmergencyAction(string action) =>
         action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 
-    private async Task<AuditEntry> WithThingAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
+    private async Task<AuditEntry> WithResourceAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
     {
-        { Command: CalendarCommand command } => AuditDocuments.With(entry, await client.FindCalendarAsync(command.Calendar, cancel), command),
-        _ when change.Thing.StartsWith(JobPrefix, StringComparison.Ordinal) =>
-            AuditDocuments.With(entry, await client.FindJobAsync(JobId.Of(change.Thing[JobPrefix.Length..]), cancel), change.Command as JobCommand),
+        { Command: CalendarCommand command } => AuditDocuments.WithCalendar(entry, await client.FindCalendarAsync(command.Calendar, cancel), command),
+        _ when change.Resource.StartsWith(JobPrefix, StringComparison.Ordinal) =>
+            AuditDocuments.WithJob(entry, await client.FindJobAsync(JobId.Of(change.Resource[JobPrefix.Length..]), cancel), change.Command as JobCommand),
         _ => entry,
     };
 }

@@ -10,9 +10,9 @@ namespace Dcron.Application.Backups;
 public sealed class BackupService(CallerContext access, IBackups backups)
 {
     public Task<BackupFile> CreateAsync(CancellationToken cancel) =>
-        OrRefusalAsync(() => access.ChangeAsync(Right.Administer, new Change("backup.create", "cluster"), () => backups.CreateAsync(cancel), cancel));
+        TranslateErrorsAsync(() => access.ChangeAsync(Right.Administer, new Change("backup.create", "cluster"), () => backups.CreateAsync(cancel), cancel));
 
-    public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) => OrRefusalAsync(async () =>
+    public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) => TranslateErrorsAsync(async () =>
     {
         var backup = await BackupFile.ReadAsync(file, cancel);
         var what = $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(request.CatchUp ? "; catch up" : "")}{(request.Paused ? "; paused" : "")}";
@@ -20,7 +20,7 @@ public sealed class BackupService(CallerContext access, IBackups backups)
             Right.Administer, new Change("backup.restore", "cluster", what), () => backups.RestoreAsync(backup, request, cancel), cancel);
     });
 
-    private static async Task<T> OrRefusalAsync<T>(Func<Task<T>> act)
+    private static async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> act)
     {
         try
         {

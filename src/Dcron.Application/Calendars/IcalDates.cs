@@ -14,13 +14,13 @@ namespace Dcron.Application.Calendars;
 public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
 {
     /// <summary>A recurrence rule with no match in this many increments, usually days, is assumed never to match.</summary>
-    private const int MaxUnmatched = 1000;
+    private const int MaxUnmatchedIncrements = 1000;
 
     /// <summary>The number of days examined. A timeout is not enough, because it cannot be checked before a series' first occurrence is found.</summary>
     private const int MaxSeriesCost = 500_000;
 
     private const int MaxOccurrences = 20_000;
-    private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ExpansionTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>Reads the days from <paramref name="from"/> up to, but excluding, <paramref name="to"/>. Recurring events are expanded.</summary>
     /// <returns>Null if the file cannot be read. The out parameter then gives the reason.</returns>
@@ -34,14 +34,14 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
 
         try
         {
-            var whole = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
+            var normalized = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
             var events = IcalFile.Read(text);
-            var timed = events.Count(each => !each.WriteWholeDays(whole));
+            var timed = events.Count(each => !each.TryWriteAllDayEvent(normalized));
             var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
-            if (rules.FirstOrDefault(series => series.Sum(rule => rule.Cost(from.AddYears(-1), to)) > MaxSeriesCost) is { } costly)
+            if (rules.FirstOrDefault(series => series.Sum(rule => rule.EstimateCost(from.AddYears(-1), to)) > MaxSeriesCost) is { } costly)
                 throw new IcalException(costly.First().Line,
                     "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID");
-            var read = Expand(CalendarCollection.Load(whole.Append("END:VCALENDAR\n").ToString()), rules, from, to, clock, out problem);
+            var read = Expand(CalendarCollection.Load(normalized.Append("END:VCALENDAR\n").ToString()), rules, from, to, clock, out problem);
             return read is null ? null : read with { Timed = timed };
         }
         catch (IcalException e)
@@ -52,7 +52,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         // The library documents no exception types for invalid input, and lets internal ones escape.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
-            problem = new Problem("", $"cannot be parsed as iCalendar: {Excerpt.Within(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
+            problem = new Problem("", $"cannot be parsed as iCalendar: {Excerpt.Truncate(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
             return null;
         }
     }
@@ -67,18 +67,18 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         // Events with the same UID form one series, because some override single occurrences of another.
         foreach (var series in calendars.SelectMany(calendar => calendar.Events).GroupBy(e => e.Uid))
         {
-            var alone = new Calendar();
-            foreach (var one in series) alone.Events.Add(one);
-            cancelled += alone.Events.Count(IsCancelled);
+            var seriesCalendar = new Calendar();
+            foreach (var one in series) seriesCalendar.Events.Add(one);
+            cancelled += seriesCalendar.Events.Count(IsCancelled);
             try
             {
-                var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatched };
-                foreach (var occurrence in alone.GetOccurrences<CalendarEvent>(new CalDateTime(from.AddYears(-1)), options))
+                var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatchedIncrements };
+                foreach (var occurrence in seriesCalendar.GetOccurrences<CalendarEvent>(new CalDateTime(from.AddYears(-1)), options))
                 {
                     if (occurrence.Period.StartTime.Date >= to) break;
                     if (occurrence.Source is CalendarEvent source && !IsCancelled(source)) AddDays(days, occurrence.Period, from, to);
                     occurrences++;
-                    if ((problem = Exceeded()) is not null) return null;
+                    if ((problem = CheckLimits()) is not null) return null;
                 }
             }
             catch (EvaluationException) when (rules[series.Key ?? ""].FirstOrDefault() is { } rule)
@@ -86,15 +86,15 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
                 throw new IcalException(rule.Line, "the RRULE specifies a date that never occurs, such as 30 February; correct it or remove the event");
             }
 
-            if ((problem = Exceeded()) is not null) return null;
+            if ((problem = CheckLimits()) is not null) return null;
         }
 
         return new IcalDates(days.ToImmutable(), 0, cancelled);
 
-        Problem? Exceeded() =>
-            occurrences > MaxOccurrences ? TooMuch($"has more than {MaxOccurrences} recurrences")
-            : days.Count > CalendarDefinition.MaxDates ? TooMuch($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
-            : clock.GetElapsedTime(began) > LongestReading ? TooMuch($"takes longer than {LongestReading.TotalSeconds:0} s to expand")
+        Problem? CheckLimits() =>
+            occurrences > MaxOccurrences ? LimitExceeded($"has more than {MaxOccurrences} recurrences")
+            : days.Count > CalendarDefinition.MaxDates ? LimitExceeded($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
+            : clock.GetElapsedTime(began) > ExpansionTimeout ? LimitExceeded($"takes longer than {ExpansionTimeout.TotalSeconds:0} s to expand")
             : null;
     }
 
@@ -109,5 +109,5 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
 
     private static bool IsCancelled(CalendarEvent e) => string.Equals(e.Status, "CANCELLED", StringComparison.OrdinalIgnoreCase);
 
-    private static Problem TooMuch(string what) => new("", $"{what}; import fewer years, or a smaller file");
+    private static Problem LimitExceeded(string what) => new("", $"{what}; import fewer years, or a smaller file");
 }

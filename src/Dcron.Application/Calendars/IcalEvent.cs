@@ -17,7 +17,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     /// <summary>Events with the same UID form a series, which is expanded as a whole. Hex-encoded, so that the library cannot confuse two UIDs.</summary>
     public string Uid => Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
 
-    /// <summary>Null if the event does not recur, or before <see cref="WriteWholeDays"/> has written it.</summary>
+    /// <summary>Null if the event does not recur, or before <see cref="TryWriteAllDayEvent"/> has written it.</summary>
     public IcalRule? Rule { get; private set; }
 
     public bool Has(string name) => lines.Any(each => each.Name == name);
@@ -26,16 +26,16 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
 
     /// <summary>Writes the event using only dates. Returns false if it is not an all-day event.</summary>
     /// <exception cref="IcalException">The event is malformed.</exception>
-    public bool WriteWholeDays(StringBuilder text)
+    public bool TryWriteAllDayEvent(StringBuilder text)
     {
         var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no start date (DTSTART)");
-        zone = ZoneOf(start.Zone) ?? ZoneOf(calendarZone);
-        var days = DaysOf(start);
+        zone = FindZone(start.Zone) ?? FindZone(calendarZone);
+        var days = GetAllDayRange(start);
         if (days is null && zone is not null)
         {
             // The times are not midnight in the calendar's zone, so try midnight UTC.
             zone = null;
-            days = start.Value.EndsWith('Z') ? DaysOf(start) : null;
+            days = start.Value.EndsWith('Z') ? GetAllDayRange(start) : null;
         }
 
         if (days is not var (first, end))
@@ -49,7 +49,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         if (end > first) text.Append(CultureInfo.InvariantCulture, $"DTEND;VALUE=DATE:{end:yyyyMMdd}\n");
         if (Find("RRULE") is { } rule)
         {
-            var withDates = Until().Replace(rule.Value.ToUpperInvariant(), match => "UNTIL=" + DateIn(rule, match.Groups["until"].Value));
+            var withDates = UntilPattern().Replace(rule.Value.ToUpperInvariant(), match => "UNTIL=" + ToDateText(rule, match.Groups["until"].Value));
             Rule = new IcalRule(rule.Number, withDates, DateOnly.FromDateTime(first));
         }
 
@@ -57,7 +57,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         {
             var written = each.Name switch
             {
-                "RDATE" or "EXDATE" or "RECURRENCE-ID" => $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => DateIn(each, value)))}\n",
+                "RDATE" or "EXDATE" or "RECURRENCE-ID" => $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => ToDateText(each, value)))}\n",
                 "RRULE" => $"RRULE:{Rule}\n",
                 "STATUS" => $"STATUS:{each.Value}\n",
                 _ => "",
@@ -71,38 +71,38 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
 
     private IcalLine? Find(string name) => lines.Find(each => each.Name == name);
 
-    private (DateTime First, DateTime End)? DaysOf(IcalLine start)
+    private (DateTime First, DateTime End)? GetAllDayRange(IcalLine start)
     {
-        var first = TimeOf(start, start.Value);
-        var end = Find("DTEND") is { } ends ? TimeOf(ends, ends.Value) : Find("DURATION") is { } lasts ? After(first, lasts) : first;
+        var first = ParseTime(start, start.Value);
+        var end = Find("DTEND") is { } ends ? ParseTime(ends, ends.Value) : Find("DURATION") is { } lasts ? AddDuration(first, lasts) : first;
         var lastsDays = IsDate(start.Value) || end > first || Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
         return first.TimeOfDay == default && end.TimeOfDay == default && lastsDays ? (first, end) : null;
     }
 
-    private static DateTime After(DateTime first, IcalLine duration)
+    private static DateTime AddDuration(DateTime first, IcalLine duration)
     {
-        var shape = Duration().Match(duration.Value);
-        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Of(duration.Value)}' is not a valid duration, such as P1D");
-        long Number(string unit) => shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
-        return first.AddDays((Number("w") * 7) + Number("d")).AddSeconds((Number("h") * 3600) + (Number("m") * 60) + Number("s"));
+        var shape = DurationPattern().Match(duration.Value);
+        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Shorten(duration.Value)}' is not a valid duration, such as P1D");
+        long GetUnit(string unit) => shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
+        return first.AddDays((GetUnit("w") * 7) + GetUnit("d")).AddSeconds((GetUnit("h") * 3600) + (GetUnit("m") * 60) + GetUnit("s"));
     }
 
     // A period is represented by its start.
-    private string DateIn(IcalLine of, string value)
+    private string ToDateText(IcalLine source, string value)
     {
         var text = value.Split('/')[0].Trim();
-        var time = TimeOf(of, text);
+        var time = ParseTime(source, text);
         // The date of a UTC time depends on the zone: late evening in UTC is already the next day further east.
         if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
-            throw new IcalException(of.Number, $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Of(unknown)}'");
+            throw new IcalException(source.Number, $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Shorten(unknown)}'");
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
     }
 
-    private DateTime TimeOf(IcalLine of, string value)
+    private DateTime ParseTime(IcalLine source, string value)
     {
         var format = IsDate(value) ? "yyyyMMdd" : "yyyyMMdd'T'HHmmss";
         if (!DateTime.TryParseExact(value.TrimEnd('Z', 'z'), format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
-            throw new IcalException(of.Number, $"'{Excerpt.Of(value)}' in {of.Name} is not a valid date, such as 20261225 or 20261225T000000");
+            throw new IcalException(source.Number, $"'{Excerpt.Shorten(value)}' in {source.Name} is not a valid date, such as 20261225 or 20261225T000000");
         if (!value.EndsWith('Z') || zone is null) return time;
         return Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc)).InZone(zone).ToDateTimeUnspecified();
     }
@@ -110,7 +110,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     private static bool IsDate(string value) => value.Length == 8;
 
     // Outlook uses Windows zone names, and Mozilla prefixes IANA names with a path.
-    private static DateTimeZone? ZoneOf(string? name)
+    private static DateTimeZone? FindZone(string? name)
     {
         if (name is null) return null;
         var known = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping.TryGetValue(name, out var ofWindows) ? ofWindows : name;
@@ -118,10 +118,10 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     }
 
     [GeneratedRegex(@"UNTIL=(?<until>[^;]*)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Until();
+    private static partial Regex UntilPattern();
 
     [GeneratedRegex(
         @"^\+?P((?<w>\d{1,4})W)?((?<d>\d{1,4})D)?(T((?<h>\d{1,5})H)?((?<m>\d{1,6})M)?((?<s>\d{1,8})S)?)?$",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Duration();
+    private static partial Regex DurationPattern();
 }

@@ -5,7 +5,7 @@ internal static class IcalFile
 {
     public const int MaxEvents = 2000;
 
-    private const int DeepestNesting = 4;
+    private const int MaxNestingDepth = 4;
     private const int MaxDateLines = 5000;
 
     private static readonly string[] Frequencies = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"];
@@ -22,19 +22,19 @@ internal static class IcalFile
             {
                 case "BEGIN":
                     open.Push(line);
-                    if (open.Count > DeepestNesting) throw new IcalException(line.Number, $"components are nested more than {DeepestNesting} deep");
+                    if (open.Count > MaxNestingDepth) throw new IcalException(line.Number, $"components are nested more than {MaxNestingDepth} deep");
                     if (++components > MaxEvents + 100) throw new IcalException(line.Number, $"there are more than {MaxEvents} events; split the file");
-                    if (IsIn(open, "VEVENT")) events.Add(new IcalEvent(line.Number, zone));
+                    if (IsInnermost(open, "VEVENT")) events.Add(new IcalEvent(line.Number, zone));
                     break;
                 case "END":
-                    if (!IsIn(open, line.Value)) throw new IcalException(line.Number, $"END:{Excerpt.Of(line.Value)} has no matching BEGIN");
+                    if (!IsInnermost(open, line.Value)) throw new IcalException(line.Number, $"END:{Excerpt.Shorten(line.Value)} has no matching BEGIN");
                     open.Pop();
                     break;
                 case "X-WR-TIMEZONE":
                     zone = line.Value;
                     break;
                 default:
-                    if (!IsIn(open, "VEVENT")) break;
+                    if (!IsInnermost(open, "VEVENT")) break;
                     if (line.Name is "RDATE" or "EXDATE") dateLines++;
                     if (dateLines > MaxDateLines) throw new IcalException(line.Number, $"there are more than {MaxDateLines} RDATE and EXDATE lines");
                     CheckRule(line, events[^1]);
@@ -43,21 +43,21 @@ internal static class IcalFile
             }
         }
 
-        if (open.TryPeek(out var left)) throw new IcalException(left.Number, $"BEGIN:{Excerpt.Of(left.Value)} has no END; is the file complete?");
+        if (open.TryPeek(out var left)) throw new IcalException(left.Number, $"BEGIN:{Excerpt.Shorten(left.Value)} has no END; is the file complete?");
         return events;
     }
 
-    private static bool IsIn(Stack<IcalLine> open, string component) =>
+    private static bool IsInnermost(Stack<IcalLine> open, string component) =>
         open.TryPeek(out var top) && top.Value.Equals(component, StringComparison.OrdinalIgnoreCase);
 
-    private static void CheckRule(IcalLine line, IcalEvent of)
+    private static void CheckRule(IcalLine line, IcalEvent calendarEvent)
     {
         if (line.Name == "EXRULE") throw new IcalException(line.Number, "EXRULE is not supported; list the exceptions with EXDATE");
         if (line.Name != "RRULE") return;
-        if (of.Has("RRULE")) throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
+        if (calendarEvent.Has("RRULE")) throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
         var value = line.Value.ToUpperInvariant();
         var frequency = value.Split(';').Select(part => part.Trim()).FirstOrDefault(part => part.StartsWith("FREQ=", StringComparison.Ordinal))?["FREQ=".Length..];
         if (frequency is null || !Frequencies.Contains(frequency))
-            throw new IcalException(line.Number, $"unsupported frequency '{Excerpt.Of(frequency ?? value)}'; use one of {string.Join(", ", Frequencies)}");
+            throw new IcalException(line.Number, $"unsupported frequency '{Excerpt.Shorten(frequency ?? value)}'; use one of {string.Join(", ", Frequencies)}");
     }
 }

@@ -9,15 +9,15 @@ namespace Dcron.Application.Calendars;
 internal sealed partial record IcalLine(int Number, string Name, string? Zone, string Value)
 {
     // Long enough for the properties that are used. Longer ones, such as descriptions, are truncated.
-    private const int Longest = 4096;
+    private const int MaxUnfoldedLength = 4096;
 
     /// <exception cref="IcalException">A line has no value.</exception>
     public static IEnumerable<IcalLine> ReadAll(string text) => Unfold(text).Select(each => Read(each.Line, each.Number));
 
     private static IcalLine Read(string line, int number)
     {
-        var colon = ColonOf(line);
-        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Of(line)}' is not a valid iCalendar line; expected NAME:value");
+        var colon = IndexOfValueSeparator(line);
+        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Shorten(line)}' is not a valid iCalendar line; expected NAME:value");
         var head = line[..colon];
         var name = head.Split(';')[0].Trim().ToUpperInvariant();
         var zone = ZoneParameter().Match(head);
@@ -25,7 +25,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     }
 
     // Skips colons in quoted parameters, such as TZID="(UTC+01:00) Berlin".
-    private static int ColonOf(string line)
+    private static int IndexOfValueSeparator(string line)
     {
         var quoted = false;
         for (var i = 0; i < line.Length; i++)
@@ -47,7 +47,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
             number++;
             if (part is [' ' or '\t', ..])
             {
-                if (line is { Length: < Longest }) line += part[1..];
+                if (line is { Length: < MaxUnfoldedLength }) line += part[1..];
                 continue;
             }
 

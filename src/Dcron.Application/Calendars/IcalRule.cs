@@ -13,13 +13,13 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
         .. from part in value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
            let pair = part.Split('=', 2, StringSplitOptions.TrimEntries)
            where pair[0] is not ("BYHOUR" or "BYMINUTE" or "BYSECOND")
-           select (pair[0], string.Join(',', pair[^1].Split(',', StringSplitOptions.TrimEntries).Select(Canonical).Distinct(StringComparer.Ordinal))),
+           select (pair[0], string.Join(',', pair[^1].Split(',', StringSplitOptions.TrimEntries).Select(NormalizeNumber).Distinct(StringComparer.Ordinal))),
     ];
 
     public int Line => line;
 
     /// <summary>Estimates how many days are examined to find the occurrences between the two dates.</summary>
-    public long Cost(DateOnly from, DateOnly to)
+    public long EstimateCost(DateOnly from, DateOnly to)
     {
         var period = Find("FREQ") switch { "YEARLY" => 365, "MONTHLY" => 30, "WEEKLY" => 7, _ => 1 };
         var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
@@ -34,7 +34,7 @@ internal sealed class IcalRule(int line, string value, DateOnly start)
 
     private string? Find(string name) => parts.FindLast(part => part.Name == name).Value;
 
-    private static string Canonical(string item) =>
+    private static string NormalizeNumber(string item) =>
         item.Length != "yyyyMMdd".Length && int.TryParse(item, CultureInfo.InvariantCulture, out var number)
             ? number.ToString(CultureInfo.InvariantCulture)
             : item;

@@ -4,50 +4,50 @@ namespace Dcron.Application.Changes;
 internal sealed class BulkRunner
 {
     // A small document has weight 1. Two batches fit in the 1,000 messages that are buffered during a failover. At most 64 large documents are in flight.
-    private const int Wave = 384, BytesOfOne = 512, Heaviest = 12;
+    private const int BatchWeight = 384, BytesPerWeight = 512, MaxWeight = 12;
 
-    private readonly List<(Func<Task> Put, int Weight)> gathered = [];
+    private readonly List<(Func<Task> Put, int Weight)> batch = [];
     private readonly Queue<(Task Put, int Weight)> sent = new();
-    private int unsent;
-    private int open;
+    private int unsentWeight;
+    private int outstandingWeight;
 
     /// <summary>Starts a known number of steps in order.</summary>
-    /// <param name="atATime">The maximum number of steps in flight. Must be a divisor of twice the batch weight.</param>
-    public static async Task RunAsync(int count, int atATime, Func<int, Task> step)
+    /// <param name="maxInFlight">The maximum number of steps in flight. Must be a divisor of twice the batch weight.</param>
+    public static async Task RunAsync(int count, int maxInFlight, Func<int, Task> step)
     {
         var runner = new BulkRunner();
-        foreach (var i in Enumerable.Range(0, count)) await runner.EnqueueAsync(() => step(i), 2 * Wave / atATime);
+        foreach (var i in Enumerable.Range(0, count)) await runner.EnqueueAsync(() => step(i), 2 * BatchWeight / maxInFlight);
         await runner.FinishAsync();
     }
 
     /// <summary>For documents that arrive as a stream. Completes when there is room for another.</summary>
-    public ValueTask AddAsync(Func<Task> put, int bytes) => EnqueueAsync(put, Math.Min(1 + (bytes / BytesOfOne), Heaviest));
+    public ValueTask AddAsync(Func<Task> put, int bytes) => EnqueueAsync(put, Math.Min(1 + (bytes / BytesPerWeight), MaxWeight));
 
     /// <summary>Sends the current batch without waiting for it to fill.</summary>
-    public void Send()
+    public void Flush()
     {
-        foreach (var (put, weight) in gathered) sent.Enqueue((put(), weight));
-        gathered.Clear();
-        unsent = 0;
+        foreach (var (put, weight) in batch) sent.Enqueue((put(), weight));
+        batch.Clear();
+        unsentWeight = 0;
     }
 
     /// <summary>Completes when every command has its reply.</summary>
     public Task FinishAsync()
     {
-        Send();
+        Flush();
         return Task.WhenAll(sent.Select(one => one.Put));
     }
 
     private async ValueTask EnqueueAsync(Func<Task> put, int weight)
     {
-        gathered.Add((put, weight));
-        (unsent, open) = (unsent + weight, open + weight);
-        if (unsent >= Wave) Send();
-        while (open >= 2 * Wave)
+        batch.Add((put, weight));
+        (unsentWeight, outstandingWeight) = (unsentWeight + weight, outstandingWeight + weight);
+        if (unsentWeight >= BatchWeight) Flush();
+        while (outstandingWeight >= 2 * BatchWeight)
         {
             var oldest = sent.Dequeue();
             await oldest.Put;
-            open -= oldest.Weight;
+            outstandingWeight -= oldest.Weight;
         }
     }
 }

@@ -8,45 +8,45 @@ namespace Dcron.Application.Changes;
 public sealed class ChangeRun
 {
     // Enough for the partitions to write whole batches.
-    private const int AtATime = 256;
+    private const int MaxInFlight = 256;
 
     private readonly Func<int, string> nameOf;
     private readonly StepResult?[] results;
     private volatile bool stopped;
     private int unanswered;
 
-    internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> take)
-        : this(steps.Length, i => steps[i].Thing, i => take(steps[i]), i => steps[i] is ChangeStep.Calendar ? 0 : 1)
+    internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> execute)
+        : this(steps.Length, i => steps[i].Subject, i => execute(steps[i]), i => steps[i] is ChangeStep.Calendar ? 0 : 1)
     {
     }
 
     /// <param name="phaseOf">A step waits for all earlier steps if its phase differs from the previous step's.</param>
-    internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> take, Func<int, int> phaseOf, int atATime = AtATime)
+    internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> execute, Func<int, int> phaseOf, int maxInFlight = MaxInFlight)
     {
         (this.nameOf, results) = (nameOf, new StepResult?[count]);
-        Ended = Task.Run(async () =>
+        Completion = Task.Run(async () =>
         {
             for (int from = 0, to = 1; from < count; to++)
             {
                 if (to < count && phaseOf(to) == phaseOf(from)) continue;
                 var first = from;
-                await BulkRunner.RunAsync(to - from, atATime, i => TakeAsync(first + i));
+                await BulkRunner.RunAsync(to - from, maxInFlight, i => RunStepAsync(first + i));
                 from = to;
             }
         });
 
-        async Task TakeAsync(int i)
+        async Task RunStepAsync(int i)
         {
             if (stopped) return;
-            var result = results[i] = await take(i);
+            var result = results[i] = await execute(i);
             // More timeouts than one failover causes mean that there is no scheduler. Stop, or every remaining step would time out too.
-            if (result.Unanswered && Interlocked.Increment(ref unanswered) > AtATime) Stop();
+            if (result.Unanswered && Interlocked.Increment(ref unanswered) > MaxInFlight) Stop();
         }
     }
 
     internal static ChangeRun None { get; } = new([], _ => Task.FromResult(StepResult.Done));
 
-    public Task Ended { get; }
+    public Task Completion { get; }
 
     public int Count => results.Length;
 
@@ -61,10 +61,10 @@ public sealed class ChangeRun
     /// <summary>Nodes that did not confirm in time, and may still start attempts that were armed earlier.</summary>
     public IReadOnlyList<string> Unreached => [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
 
-    public ChangeProgress Progress()
+    public ChangeProgress GetProgress()
     {
         // Read this first, so that a final report includes every result.
-        var isOver = Ended.IsCompleted;
+        var isOver = Completion.IsCompleted;
         return new ChangeProgress("", Count) { IsOver = isOver, Answered = Answered, Done = Done, Refused = [.. Refused], Unreached = [.. Unreached] };
     }
 
@@ -72,15 +72,15 @@ public sealed class ChangeRun
     public void Stop() => stopped = true;
 
     /// <summary>Starts a run that sends one command per item.</summary>
-    internal static ChangeRun Of<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int atATime = AtATime) =>
-        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.Of(await send(items[i]))), _ => 0, atATime);
+    internal static ChangeRun Start<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int maxInFlight = MaxInFlight) =>
+        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.FromReply(await send(items[i]))), _ => 0, maxInFlight);
 
     internal bool IsDone(int step) => results[step] is { Refusal: null };
 
     /// <summary>Cancellation stops the run.</summary>
-    internal async Task EndAsync(CancellationToken cancel)
+    internal async Task WaitForCompletionAsync(CancellationToken cancel)
     {
-        await using (cancel.Register(Stop)) await Ended;
+        await using (cancel.Register(Stop)) await Completion;
         cancel.ThrowIfCancellationRequested();
     }
 }

@@ -5,25 +5,25 @@ using Dcron.Core.Changes;
 namespace Dcron.Application.Changes;
 
 /// <summary>A bulk change or an undo that this node has started.</summary>
-/// <param name="Ended">Completes with the result, including all remarks.</param>
-public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummary> Ended);
+/// <param name="Completion">Completes with the result, including all remarks.</param>
+public sealed record RunningChange(bool IsUndo, ChangeRun Run, Task<ChangeSummary> Completion);
 
 /// <summary>Tracks this node's bulk changes and undos. It reports their progress to the change log, which shows other nodes that they are still running.</summary>
 public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
 {
-    private static readonly TimeSpan ReportEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
 
     private readonly ConcurrentDictionary<string, RunningChange> running = new(StringComparer.Ordinal);
 
-    public RunningChange? Find(string id) => running.GetValueOrDefault(id) is { Ended.IsCompleted: false } change ? change : null;
+    public RunningChange? Find(string id) => running.GetValueOrDefault(id) is { Completion.IsCompleted: false } change ? change : null;
 
     /// <param name="report">Converts the run's progress to a change log update.</param>
     /// <param name="summarize">Builds the result from the final progress.</param>
-    internal RunningChange Follow(
+    internal RunningChange Track(
         string id, bool isUndo, ChangeRun run, Func<ChangeProgress, ChangeUpdate> report, Func<ChangeProgress, ChangeSummary> summarize)
     {
         var change = running[id] = new RunningChange(isUndo, run, ReportAsync());
-        _ = change.Ended.ContinueWith(_ => running.TryRemove(KeyValuePair.Create(id, change)), TaskScheduler.Default);
+        _ = change.Completion.ContinueWith(_ => running.TryRemove(KeyValuePair.Create(id, change)), TaskScheduler.Default);
         return change;
 
         async Task<ChangeSummary> ReportAsync()
@@ -31,13 +31,13 @@ public sealed class RunningChanges(ChangeLog log, TimeProvider clock)
             ChangeProgress progress;
             do
             {
-                await run.Ended.WaitAsync(ReportEvery, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-                progress = run.Progress();
+                await run.Completion.WaitAsync(ReportInterval, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                progress = run.GetProgress();
                 await log.AddAsync(report(progress));
             }
             while (!progress.IsOver);
 
-            await run.Ended;
+            await run.Completion;
             return summarize(progress);
         }
     }

@@ -18,13 +18,13 @@ internal sealed record StepResult(string? Refusal)
     /// <summary>Whether only some fields were rejected.</summary>
     public bool IsPartial { get; init; }
 
-    public static StepResult Of(JobReply reply) => new(JobReplies.WhyNot(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
+    public static StepResult FromReply(JobReply reply) => new(JobReplies.GetError(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
 
-    public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> take)
+    public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> execute)
     {
         try
         {
-            return await take();
+            return await execute();
         }
         catch (RefusalException e)
         {

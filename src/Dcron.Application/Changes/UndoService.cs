@@ -16,7 +16,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
 {
     private const string ReasonWithheld = "it was not reverted; preview the undo to see why";
 
-    private static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
 
     private Caller Caller => access.Demand(Right.Operate);
 
@@ -28,7 +28,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
     public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
     {
-        var (change, isLatest) = (Only(await log.AskAsync(new FindChange(Caller, id), cancel), id), id == FindChange.Latest);
+        var (change, isLatest) = (GetChangeOrThrow(await log.AskAsync(new FindChange(Caller, id), cancel), id), id == FindChange.Latest);
         if (isLatest && change.PrecedesGap)
             throw new RefusalException(
                 ProblemKind.Refused,
@@ -45,13 +45,13 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     /// <summary>Returns the steps that an undo would send. Conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
     public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
     {
-        var (items, picture) = (await ReadItemsAsync(change.Header.Id, cancel), await jobs.FreshAsync(cancel));
+        var (items, readModel) = (await ReadItemsAsync(change.Header.Id, cancel), await jobs.FreshAsync(cancel));
         var (steps, conflicts) = (new List<ChangeStep>(), new List<Remark>());
         foreach (var item in items)
         {
-            var reversal = await PlanAsync(item, job => Task.FromResult(picture.Find(job)), cancel);
+            var reversal = await PlanAsync(item, job => Task.FromResult(readModel.Find(job)), cancel);
             if (reversal.Step is { } step) steps.Add(step);
-            if (reversal.Conflict is { } why) conflicts.Add(new Remark(item.Thing, why) { IsPartial = reversal.Step is not null });
+            if (reversal.Conflict is { } why) conflicts.Add(new Remark(item.Subject, why) { IsPartial = reversal.Step is not null });
         }
 
         return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, LeftOut = [.. conflicts] };
@@ -68,12 +68,12 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
             {
                 if (local.IsUndo) return local;
                 local.Run.Stop();
-                await local.Ended.WaitAsync(cancel);
+                await local.Completion.WaitAsync(cancel);
             }
             else if (change.IsRunning)
             {
                 sawOtherUndo |= change.Undoing is not null;
-                await Task.Delay(PollEvery, clock, cancel);
+                await Task.Delay(PollInterval, clock, cancel);
             }
             else if (!change.CanUndo || (sawOtherUndo && change.Undoing is { IsOver: true }))
             {
@@ -89,23 +89,23 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
             change = await FindAsync(id, cancel);
         }
 
-        return Begin(change, runId, await ReadItemsAsync(id, cancel));
+        return StartUndo(change, runId, await ReadItemsAsync(id, cancel));
     }
 
-    private static ChangeSummary Only(ChangeAnswer answer, string id)
+    private static ChangeSummary GetChangeOrThrow(ChangeAnswer answer, string id)
     {
         if (answer.Changes is [var change]) return change;
-        var notFound = id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Of(id)}' was not found.";
+        var notFound = id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Shorten(id)}' was not found.";
         throw new RefusalException(ProblemKind.ChangeNotFound, $"{notFound} Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron bulk list'.");
     }
 
-    private RunningChange Begin(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
+    private RunningChange StartUndo(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
     {
         // The change's author can read the stored errors, which may name jobs outside their labels.
-        var isWider = !change.Header.Caller.Covers(Caller.Labels);
-        var executor = new StepExecutor(client.RecordedBy(null), clock, isUndo: true);
-        var run = new ChangeRun(items.Length, i => items[i].Thing, i => RevertAsync(change.Header, items[i], executor), i => items[i].Phase);
-        return running.Follow(change.Header.Id, isUndo: true, run, Report, progress => change with
+        var seesMoreThanAuthor = !change.Header.Caller.CanAccessAllWith(Caller.Labels);
+        var executor = new StepExecutor(client.WithRecorder(null), clock, isUndo: true);
+        var run = new ChangeRun(items.Length, i => items[i].Subject, i => RevertAsync(change.Header, items[i], executor), i => items[i].UndoPhase);
+        return running.Track(change.Header.Id, isUndo: true, run, Report, progress => change with
         {
             Undoing = progress with { RunId = runId },
             PendingItems = progress.Count - progress.Done,
@@ -115,8 +115,8 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
 
         ChangeUpdate Report(ChangeProgress progress)
         {
-            var stored = progress.Abridged() with { RunId = runId };
-            if (isWider) stored = stored with { Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })] };
+            var stored = progress.ToTruncated() with { RunId = runId };
+            if (seesMoreThanAuthor) stored = stored with { Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })] };
             return new ChangeUpdate(change.Header) { Undoing = stored };
         }
     }
@@ -124,7 +124,7 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     private Task<StepResult> RevertAsync(ChangeHeader header, ChangedItem item, StepExecutor executor) => StepResult.CatchAsync(async () =>
     {
         var reversal = await PlanAsync(item, job => client.FindToChangeAsync(job, "job.put", CancellationToken.None), CancellationToken.None);
-        var result = reversal.Step is { } step ? await executor.TakeAsync(step) : StepResult.Done;
+        var result = reversal.Step is { } step ? await executor.ExecuteAsync(step) : StepResult.Done;
         if (result.Refusal is not null) return result;
         if (reversal.Conflict is { } why) return result with { Refusal = why, IsPartial = reversal.Step is not null };
         // No need to await this: the final report is queued after it, and is awaited.
@@ -145,12 +145,12 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
         do
         {
             var page = await log.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);
-            Only(page, id);
+            GetChangeOrThrow(page, id);
             steps.AddRange(page.Steps);
             from = page.Next;
         }
         while (from > 0);
 
-        return ChangedItem.Of(steps);
+        return ChangedItem.FromSteps(steps);
     }
 }

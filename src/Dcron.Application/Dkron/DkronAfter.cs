@@ -11,14 +11,14 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     public const string Prefix = "@after ";
 
     /// <summary>The grace period also applies after an outage.</summary>
-    public MisfirePolicy Misfire => new(CatchUp.Latest, TimeSpan.FromSeconds(Math.Min(Math.Ceiling(Grace.TotalSeconds), LongestWindow.TotalSeconds)));
+    public MisfirePolicy Misfire => new(CatchUp.Latest, TimeSpan.FromSeconds(Math.Min(Math.Ceiling(Grace.TotalSeconds), MaxMisfireWindow.TotalSeconds)));
 
     // The limit of misfire.window in a job document.
-    private static TimeSpan LongestWindow => TimeSpan.FromDays(366);
+    private static TimeSpan MaxMisfireWindow => TimeSpan.FromDays(366);
 
     /// <summary>Returns null for other schedules, and for a job with a parent, whose schedule Dkron ignores.</summary>
     /// <exception cref="FormatException">The job has not been validated, and its schedule is invalid.</exception>
-    public static DkronAfter? Of(DkronJob? job) =>
+    public static DkronAfter? FromJob(DkronJob? job) =>
         job is { ParentJob.Length: 0 } && job.Schedule.StartsWith(Prefix, StringComparison.Ordinal) ? Parse(job.Schedule) : null;
 
     /// <exception cref="FormatException">The message says which part is invalid.</exception>
@@ -37,7 +37,7 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     /// <summary>Whether the job, which was just saved with this schedule, is late but within the grace period, and has not run here or in Dkron.</summary>
     public bool ShouldRunNow(JobView job, DateTimeOffset now)
     {
-        var (definition, migrated) = (job.Definition, DkronExtraFields.Of(job.Definition).Job);
+        var (definition, migrated) = (job.Definition, DkronExtraFields.FromDefinition(job.Definition).Job);
         var hasRun = migrated.LastSuccess >= At || migrated.LastError >= At;
         var isBarred = job.Pause is not null || definition.StartsAt > now || definition.ExpiresAt <= now || definition.WhyExcluded(now) is not null;
         return OneOffs.IsMissed(job) && now - At <= Grace && !hasRun && !isBarred;

@@ -34,25 +34,25 @@ internal static class DkronConnectors
     public static DkronWork Read(DkronJob job)
     {
         var keys = Keys[job.Executor];
-        var work = keys.Aggregate(new ConnectorWork { Connector = job.Executor }, (before, one) => before.With(one.Key, job.Config(one.Value)));
+        var work = keys.Aggregate(new ConnectorWork { Connector = job.Executor }, (before, one) => before.With(one.Key, job.GetConfig(one.Value)));
         List<string> notes = [$"executor '{job.Executor}' is not present in dcrond itself: the job runs on nodes that have dcron-connectors"];
         if (work.Text("url") is { } url)
         {
             work = job.Executor switch
             {
-                ConnectorKind.Grpc => Grpc(work, url, job, notes),
-                ConnectorKind.Nats => Nats(work, url),
-                ConnectorKind.RabbitMq => RabbitMq(work, url, job, notes),
-                _ => Kafka(work, url, job),
+                ConnectorKind.Grpc => ReadGrpc(work, url, job, notes),
+                ConnectorKind.Nats => ReadNats(work, url),
+                ConnectorKind.RabbitMq => ReadRabbitMq(work, url, job, notes),
+                _ => ReadKafka(work, url, job),
             };
         }
 
         var problems = ConnectorRules.Check(work).Select(problem => $"{keys.GetValueOrDefault(problem.Field, problem.Field)} {problem.Message}").ToList();
         if (problems.Count > 0) throw new FormatException(string.Join("; ", problems.Take(5)));
-        return new DkronWork(work, job.Executor == ConnectorKind.Grpc ? DkronHttp.Timeout(job) : null, [.. notes]);
+        return new DkronWork(work, job.Executor == ConnectorKind.Grpc ? DkronHttp.ReadTimeout(job) : null, [.. notes]);
     }
 
-    public static ImmutableSortedDictionary<string, string> Show(ConnectorWork work, JobDefinition job)
+    public static ImmutableSortedDictionary<string, string> ToDkronConfig(ConnectorWork work, JobDefinition job)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (field, key) in Keys[work.Connector])
@@ -63,8 +63,8 @@ internal static class DkronConnectors
         {
             case ConnectorKind.Grpc:
                 config["url"] = url.Replace("http://", "", StringComparison.Ordinal);
-                if (work.Headers().Any()) config["headers"] = DkronHttp.ShowHeaders(work.Headers().ToImmutableSortedDictionary(h => h.Name, h => h.Value));
-                DkronHttp.ShowTimeout(config, job);
+                if (work.Headers().Any()) config["headers"] = DkronHttp.FormatHeaders(work.Headers().ToImmutableSortedDictionary(h => h.Name, h => h.Value));
+                DkronHttp.AddTimeout(config, job);
                 break;
             case ConnectorKind.Nats:
                 config["url"] = WithCredentials(url, work.Text("token"), null);
@@ -88,10 +88,10 @@ internal static class DkronConnectors
         return config.ToImmutable();
     }
 
-    private static ConnectorWork Grpc(ConnectorWork work, string url, DkronJob job, List<string> notes)
+    private static ConnectorWork ReadGrpc(ConnectorWork work, string url, DkronJob job, List<string> notes)
     {
         if (!byte.TryParse(work.Text("expectedStatus"), out var code) || code > 16) throw new FormatException("expectCode must be a number from 0 to 16");
-        var lines = DkronHttp.Lines(job.Config("headers")) ?? throw new FormatException("headers must be a JSON array of texts such as [\"region: eu\"]");
+        var lines = DkronHttp.ParseHeaderLines(job.GetConfig("headers")) ?? throw new FormatException("headers must be a JSON array of texts such as [\"region: eu\"]");
         var headers = lines.Where(line => line.Length > 0).Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToList();
         // Otherwise the error, which viewers can see, would quote the value of a header that lacks its colon.
         if (headers.Exists(parts => parts[0].Contains(' '))) throw new FormatException("headers must each be a name, a colon and a value");
@@ -104,9 +104,9 @@ internal static class DkronConnectors
         return work.With("url", WithScheme("http", url)).With("expectedStatus", code.ToString());
     }
 
-    private static ConnectorWork Nats(ConnectorWork work, string urls)
+    private static ConnectorWork ReadNats(ConnectorWork work, string urls)
     {
-        var servers = Listed(urls).Select(url => Apart(WithScheme("nats", url))).ToList();
+        var servers = SplitServers(urls).Select(url => SplitCredentials(WithScheme("nats", url))).ToList();
         work = work.With("url", string.Join(',', servers.Select(server => server.Url)));
         // Credentials in the URL take precedence. A user name without a password is a token.
         return servers.Find(server => server.User is not null) switch
@@ -117,9 +117,9 @@ internal static class DkronConnectors
         };
     }
 
-    private static ConnectorWork RabbitMq(ConnectorWork work, string url, DkronJob job, List<string> notes)
+    private static ConnectorWork ReadRabbitMq(ConnectorWork work, string url, DkronJob job, List<string> notes)
     {
-        var (server, user, password) = Apart(url);
+        var (server, user, password) = SplitCredentials(url);
         if (server.Split('?', 2) is [var before, var query])
         {
             server = before;
@@ -127,8 +127,8 @@ internal static class DkronConnectors
             if (server.StartsWith("amqps:", StringComparison.Ordinal)) work = work.With("tls.caFile", HttpUtility.ParseQueryString(query)["cacertfile"]);
         }
 
-        if (!byte.TryParse(job.Config("message.delivery_mode") ?? "0", out var mode)) throw new FormatException("message.delivery_mode must be 0, 1 or 2");
-        if (job.Config(Base64Key) is { } bytes)
+        if (!byte.TryParse(job.GetConfig("message.delivery_mode") ?? "0", out var mode)) throw new FormatException("message.delivery_mode must be 0, 1 or 2");
+        if (job.GetConfig(Base64Key) is { } bytes)
         {
             if (work.Text("body") is not null) throw new FormatException($"{Base64Key} is given beside message.body; keep one of them");
             if (!ConnectorWork.IsBase64(bytes)) throw new FormatException($"{Base64Key} is not base64");
@@ -137,7 +137,7 @@ internal static class DkronConnectors
 
         // Dkron creates the queue for any value but "false", even an empty one.
         if (job.ExecutorConfig!.GetValueOrDefault("queue.create") is not (null or "false"))
-            work = QueueFlags.Aggregate(work.With("declareQueue", true), (made, flag) => made.With(flag.Field, DkronJob.IsTrue(job.Config(flag.Key))));
+            work = QueueFlags.Aggregate(work.With("declareQueue", true), (made, flag) => made.With(flag.Field, DkronJob.IsTrue(job.GetConfig(flag.Key))));
         if (work.Flag("declareQueue") && !work.Flag("durable") && !work.Flag("exclusive"))
             notes.Add("queue.create: the queue would be transient, which RabbitMQ 4.3 refuses by default; set queue.durable to true");
         // RabbitMQ's tools show the default (unnamed) exchange under this name.
@@ -145,27 +145,27 @@ internal static class DkronConnectors
         return work.With("url", server).With("user", user).With("password", password).With("persistent", mode == 2);
     }
 
-    private static ConnectorWork Kafka(ConnectorWork work, string brokers, DkronJob job)
+    private static ConnectorWork ReadKafka(ConnectorWork work, string brokers, DkronJob job)
     {
-        var tls = job.Config("tlsEnable") == "true";
-        if (tls && job.Config("tlsInsecureSkipVerify") == "true") work = work.With("tls.skipVerify", true);
+        var tls = job.GetConfig("tlsEnable") == "true";
+        if (tls && job.GetConfig("tlsInsecureSkipVerify") == "true") work = work.With("tls.skipVerify", true);
         // Use the same partition as Dkron, even for a message without a key.
         work = work.With("partitioner", "fnv1a").With("key", work.Text("key") ?? "")
-            .With("url", string.Join(',', Listed(brokers).Select(broker => WithScheme(tls ? "kafkas" : "kafka", broker))));
+            .With("url", string.Join(',', SplitServers(brokers).Select(broker => WithScheme(tls ? "kafkas" : "kafka", broker))));
         if (work.Text("user") is null || work.Text("password") is null) return work.With("user", null).With("password", null);
-        return job.Config("saslMechanism") is ("sha256" or "sha512" or "plain") and var mechanism
+        return job.GetConfig("saslMechanism") is ("sha256" or "sha512" or "plain") and var mechanism
             ? work.With("mechanism", mechanism.Replace("sha", Scram, StringComparison.Ordinal))
             : throw new FormatException("saslMechanism must be sha256, sha512 or plain");
     }
 
-    private static string[] Listed(string servers) => servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    private static string[] SplitServers(string servers) => servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     // In Go, an address with only a port means localhost.
     private static string WithScheme(string scheme, string address) =>
         address.Contains("://", StringComparison.Ordinal) ? address : $"{scheme}://{(address.StartsWith(':') ? "localhost" : "")}{address}";
 
     // Viewers can see the URL, so the credentials are stored separately.
-    private static (string Url, string? User, string? Password) Apart(string url)
+    private static (string Url, string? User, string? Password) SplitCredentials(string url)
     {
         if (url.Split("://", 2) is not [var scheme, var rest] || rest.LastIndexOf('@') is not (>= 0 and var at)) return (url, null, null);
         var parts = rest[..at].Split(':', 2).Select(part => part.Length > 0 ? Uri.UnescapeDataString(part) : null).ToList();
@@ -174,9 +174,9 @@ internal static class DkronConnectors
 
     private static string WithCredentials(string urls, string? user, string? password)
     {
-        return user is null ? urls : urls.Replace("://", $"://{Escaped(user)}{(password is null ? "" : ":" + Escaped(password))}@", StringComparison.Ordinal);
+        return user is null ? urls : urls.Replace("://", $"://{Escape(user)}{(password is null ? "" : ":" + Escape(password))}@", StringComparison.Ordinal);
 
         // Asterisks stay unescaped, so that a masked value is recognizable.
-        static string Escaped(string text) => Uri.EscapeDataString(text).Replace("%2A", "*", StringComparison.Ordinal);
+        static string Escape(string text) => Uri.EscapeDataString(text).Replace("%2A", "*", StringComparison.Ordinal);
     }
 }

@@ -38,32 +38,32 @@ internal readonly record struct DkronCronField(string Text, bool IsStar)
         var ends = parts[0].Split('-');
         var star = ends[0] is "*" or "?";
         if (ends.Length > 2) throw new FormatException($"too many hyphens: {item}");
-        var start = star ? bounds.Least : Number(ends[0], bounds);
-        var end = star ? bounds.Max : ends.Length == 2 ? Number(ends[1], bounds) : start;
+        var start = star ? bounds.Min : ParseValue(ends[0], bounds);
+        var end = star ? bounds.Max : ends.Length == 2 ? ParseValue(ends[1], bounds) : start;
         var step = 1;
         if (parts.Length == 2)
         {
-            step = Number(parts[1], bounds with { Names = [] });
+            step = ParseValue(parts[1], bounds with { Names = [] });
             if (!star && ends.Length == 1) end = bounds.Max;
         }
 
-        if (start < bounds.Least) throw new FormatException($"beginning of range ({start}) below minimum ({bounds.Least}): {item}");
+        if (start < bounds.Min) throw new FormatException($"beginning of range ({start}) below minimum ({bounds.Min}): {item}");
         if (end > bounds.Max) throw new FormatException($"end of range ({end}) above maximum ({bounds.Max}): {item}");
         if (start > end) throw new FormatException($"beginning of range ({start}) beyond end of range ({end}): {item}");
         if (step == 0) throw new FormatException($"step of range should be a positive number: {item}");
-        return (Spell(start, end, step, star, bounds), star && step == 1);
+        return (FormatRange(start, end, step, star, bounds), star && step == 1);
     }
 
-    private static string Spell(int start, int end, int step, bool star, Bounds bounds)
+    private static string FormatRange(int start, int end, int step, bool star, Bounds bounds)
     {
         if (star && step == 1) return "*";
         // A step larger than the range selects only the first value.
-        if (start == end || step > end - start) return Say(start);
-        if (step == 1) return $"{Say(start)}-{Say(end)}";
-        return star ? $"*/{Say(step)}" : $"{Say(start)}-{Say(end)}/{Say(step)}";
+        if (start == end || step > end - start) return FormatNumber(start);
+        if (step == 1) return $"{FormatNumber(start)}-{FormatNumber(end)}";
+        return star ? $"*/{FormatNumber(step)}" : $"{FormatNumber(start)}-{FormatNumber(end)}/{FormatNumber(step)}";
     }
 
-    private static int Number(string text, Bounds bounds)
+    private static int ParseValue(string text, Bounds bounds)
     {
         var named = Array.FindIndex(bounds.Names, name => name.Length > 0 && name.Equals(text, StringComparison.OrdinalIgnoreCase));
         if (named >= 0) return named;
@@ -72,8 +72,8 @@ internal readonly record struct DkronCronField(string Text, bool IsStar)
         return number >= 0 ? number : throw new FormatException($"negative number ({number}) not allowed: {text}");
     }
 
-    private static string Say(int number) => number.ToString(CultureInfo.InvariantCulture);
+    private static string FormatNumber(int number) => number.ToString(CultureInfo.InvariantCulture);
 
     /// <param name="Names">Indexed by value. Empty for a value without a name.</param>
-    internal readonly record struct Bounds(int Least, int Max, string[] Names);
+    internal readonly record struct Bounds(int Min, int Max, string[] Names);
 }

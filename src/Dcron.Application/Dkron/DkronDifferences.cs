@@ -6,7 +6,7 @@ namespace Dcron.Application.Dkron;
 /// <summary>Migration notes on how a job behaves differently in Dcron than in Dkron.</summary>
 internal static class DkronDifferences
 {
-    public static IEnumerable<string> Of(DkronJob sent, JobDefinition job)
+    public static IEnumerable<string> Describe(DkronJob sent, JobDefinition job)
     {
         var isCron = job.Schedule is CronSchedule or UnionSchedule;
         if (isCron && job.Schedule.TimeZone is null) yield return "zone: without a timezone Dkron took that of the leader's machine; here it is UTC";

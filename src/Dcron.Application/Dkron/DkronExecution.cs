@@ -9,17 +9,17 @@ namespace Dcron.Application.Dkron;
 /// <summary>A Dkron execution, which corresponds to a Dcron attempt.</summary>
 /// <param name="Finished">Null while it runs.</param>
 /// <param name="Output">Null if it has not been read.</param>
-public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, DateTimeOffset Started, DateTimeOffset? Finished, bool Success, string? Output)
+public sealed record DkronExecution(ExecutionId Execution, string Node, int Attempt, DateTimeOffset Started, DateTimeOffset? Finished, bool Success, string? Output)
 {
     private const long TicksPerMillisecond = TimeSpan.TicksPerMillisecond;
 
-    private bool IsCut { get; init; }
+    private bool IsTruncated { get; init; }
 
     /// <summary>Dkron's id format: the start time in Unix nanoseconds, and the node.</summary>
-    public string Id => string.Create(CultureInfo.InvariantCulture, $"{Nanoseconds(Started)}-{Node}");
+    public string Id => string.Create(CultureInfo.InvariantCulture, $"{ToUnixNanoseconds(Started)}-{Node}");
 
     /// <summary>Shared by all attempts of one Dcron execution. Manual runs within the same second differ in the sub-second digits.</summary>
-    private long Group => Nanoseconds(Of.Due) + (string.IsNullOrEmpty(Of.Suffix) ? 0 : (long)(StableHash.Of(Of.Suffix) % 1_000_000_000));
+    private long Group => ToUnixNanoseconds(Execution.Due) + (string.IsNullOrEmpty(Execution.Suffix) ? 0 : (long)(StableHash.Compute(Execution.Suffix) % 1_000_000_000));
 
     /// <summary>Returns null for an attempt that is pending or was cancelled before it started. Dkron has no execution for those.</summary>
     public static DkronExecution? From(AttemptView attempt)
@@ -32,7 +32,7 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
         var success = attempt.Result?.Outcome == Outcome.Succeeded;
         var output = attempt.Output is { } text ? HttpOutput.WithoutStatus(text, attempt.Result?.ExitCode) : null;
         if (output is not null && !success && attempt.Reason.Length > 0) output = WithReason(output, attempt.Reason);
-        var started = Distinct(attempt.Id, attempt.Since);
+        var started = MakeUniqueStart(attempt.Id, attempt.Since);
         // Clamp to the start time, whose sub-millisecond digits are synthetic.
         var finished = running ? null : attempt.Result?.FinishedAt < started ? started : attempt.Result?.FinishedAt;
         return new DkronExecution(attempt.Id.Execution, attempt.Id.Node, attempt.Id.Number, started, finished, success, output);
@@ -40,14 +40,14 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
 
     /// <summary>Returns a copy with only the last bytes of the output.</summary>
     /// <param name="limit">The number of bytes to keep, or null for all.</param>
-    public DkronExecution CutTo(int? limit)
+    public DkronExecution TruncateOutput(int? limit)
     {
         if (limit is not { } most || Output is null || Encoding.UTF8.GetByteCount(Output) <= most) return this;
         var bytes = Encoding.UTF8.GetBytes(Output);
         var start = bytes.Length - Math.Max(most, 0);
         // Skip to the start of a UTF-8 character.
         while (start < bytes.Length && (bytes[start] & 0xC0) == 0x80) start++;
-        return this with { Output = Encoding.UTF8.GetString(bytes.AsSpan(start)), IsCut = true };
+        return this with { Output = Encoding.UTF8.GetString(bytes.AsSpan(start)), IsTruncated = true };
     }
 
     /// <param name="zone">The time zone for timestamps, or null for UTC. The zero time is never converted.</param>
@@ -56,7 +56,7 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
     {
         json.WriteStartObject();
         json.WriteString("id"u8, Id);
-        json.WriteString("job_name"u8, Of.Job.Value);
+        json.WriteString("job_name"u8, Execution.Job.Value);
         json.WriteString("started_at"u8, GoTime.Format(Started, zone));
         json.WriteString("finished_at"u8, Finished is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
         json.WriteBoolean("success"u8, Success);
@@ -64,18 +64,18 @@ public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, Da
         json.WriteString("node_name"u8, Node);
         json.WriteNumber("group"u8, Group);
         json.WriteNumber("attempt"u8, Attempt);
-        if (inList) json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsCut);
+        if (inList) json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsTruncated);
         json.WriteEndObject();
     }
 
     // Start times have millisecond precision. Hashed sub-millisecond digits keep the ids of two attempts on one node distinct.
-    private static DateTimeOffset Distinct(AttemptId attempt, DateTimeOffset start)
+    private static DateTimeOffset MakeUniqueStart(AttemptId attempt, DateTimeOffset start)
     {
-        var salt = StableHash.Of(attempt.ToString()) % TicksPerMillisecond;
+        var salt = StableHash.Compute(attempt.ToString()) % TicksPerMillisecond;
         return new DateTimeOffset(start.UtcTicks - start.UtcTicks % TicksPerMillisecond + (long)salt, TimeSpan.Zero);
     }
 
-    private static long Nanoseconds(DateTimeOffset time) => (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
+    private static long ToUnixNanoseconds(DateTimeOffset time) => (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
 
     private static string WithReason(string output, string reason) => output.Length == 0 || output.EndsWith('\n') ? output + reason : output + "\n" + reason;
 }

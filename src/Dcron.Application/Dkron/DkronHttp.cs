@@ -13,71 +13,71 @@ namespace Dcron.Application.Dkron;
 /// <summary>Converts the configuration of Dkron's http executor to and from Dcron's.</summary>
 internal static partial class DkronHttp
 {
-    private const int DefaultTimeout = 30;
-    private const int MaxTimeout = 30 * 24 * 3600;
+    private const int DefaultTimeoutSeconds = 30;
+    private const int MaxTimeoutSeconds = 30 * 24 * 3600;
 
-    private const string UnreadHeaders = "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
+    private const string InvalidHeadersNote = "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
 
     /// <summary>The status codes that Dcron accepts by default. Dkron needs them listed.</summary>
-    private const string Successes = "200,201,202,203,204,205,206";
+    private const string DefaultSuccessCodes = "200,201,202,203,204,205,206";
 
     // Often copied from a browser or curl. The node sets these itself, so a job's values could only be wrong.
-    private static readonly FrozenSet<string> OfTheNode = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "Connection", "Content-Length", "Transfer-Encoding");
+    private static readonly FrozenSet<string> ReservedHeaders = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "Connection", "Content-Length", "Transfer-Encoding");
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     public static DkronWork Read(DkronJob job)
     {
-        var url = Url(job, out var authorization);
+        var url = ReadUrl(job, out var authorization);
         var notes = new List<string>();
-        var lines = Lines(job.Config("headers"));
-        if (lines is null) notes.Add(UnreadHeaders);
-        var headers = Headers(lines ?? [], notes);
+        var lines = ParseHeaderLines(job.GetConfig("headers"));
+        if (lines is null) notes.Add(InvalidHeadersNote);
+        var headers = ParseHeaders(lines ?? [], notes);
         if (authorization is not null && !headers.ContainsKey("Authorization")) headers = headers.Add("Authorization", authorization);
-        var codes = Codes(job.Config("expectCode"));
+        var codes = ParseStatusCodes(job.GetConfig("expectCode"));
         var work = new HttpWork
         {
-            Method = (job.Config("method") ?? throw new FormatException("it has no method")).ToUpperInvariant(),
+            Method = (job.GetConfig("method") ?? throw new FormatException("it has no method")).ToUpperInvariant(),
             Url = url,
             Headers = headers,
-            Body = job.Config("body"),
+            Body = job.GetConfig("body"),
             ExpectedStatus = codes,
             AnyStatus = codes.IsEmpty,
-            ExpectedBody = Pattern(job.Config("expectBody")),
-            Verbose = job.Config("debug") is not null,
-            Remark = lines is null ? UnreadHeaders : null,
-            Tls = url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? Tls(job) : HttpTls.Default,
+            ExpectedBody = ValidatePattern(job.GetConfig("expectBody")),
+            Verbose = job.GetConfig("debug") is not null,
+            Remark = lines is null ? InvalidHeadersNote : null,
+            Tls = url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? ReadTls(job) : HttpTls.Default,
         };
-        return new DkronWork(work, Timeout(job), [.. notes]);
+        return new DkronWork(work, ReadTimeout(job), [.. notes]);
     }
 
-    public static ImmutableSortedDictionary<string, string> Show(HttpWork http, JobDefinition job)
+    public static ImmutableSortedDictionary<string, string> ToDkronConfig(HttpWork http, JobDefinition job)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         config["method"] = http.Method;
         config["url"] = http.Url;
-        if (!http.Headers.IsEmpty) config["headers"] = ShowHeaders(http.Headers);
+        if (!http.Headers.IsEmpty) config["headers"] = FormatHeaders(http.Headers);
         if (http.Body is { } body) config["body"] = body;
-        if (!http.AnyStatus) config["expectCode"] = http.ExpectedStatus.IsEmpty ? Successes : string.Join(',', http.ExpectedStatus);
+        if (!http.AnyStatus) config["expectCode"] = http.ExpectedStatus.IsEmpty ? DefaultSuccessCodes : string.Join(',', http.ExpectedStatus);
         if (http.ExpectedBody is { } pattern) config["expectBody"] = pattern;
         if (http.Verbose) config["debug"] = "true";
         if (http.Tls.SkipVerify) config["tlsNoVerifyPeer"] = "true";
         if (http.Tls.CaFile is { } ca) config["tlsRootCAsFile"] = ca;
         if (http.Tls.CertificateFile is { } certificate) config["tlsCertificateFile"] = certificate;
         if (http.Tls.KeyFile is { } key) config["tlsCertificateKeyFile"] = key;
-        ShowTimeout(config, job);
+        AddTimeout(config, job);
         return config.ToImmutable();
     }
 
-    public static void ShowTimeout(IDictionary<string, string> config, JobDefinition job)
+    public static void AddTimeout(IDictionary<string, string> config, JobDefinition job)
     {
-        var seconds = job.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalSeconds) : MaxTimeout;
-        if (seconds != DefaultTimeout) config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
+        var seconds = job.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalSeconds) : MaxTimeoutSeconds;
+        if (seconds != DefaultTimeoutSeconds) config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
     }
 
-    private static string Url(DkronJob job, out string? authorization)
+    private static string ReadUrl(DkronJob job, out string? authorization)
     {
         authorization = null;
-        var text = job.Config("url") ?? throw new FormatException("it has no url");
+        var text = job.GetConfig("url") ?? throw new FormatException("it has no url");
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https") || text.Any(char.IsWhiteSpace))
             throw new FormatException($"'{Redaction.HideInText(text)}' is not an absolute http or https address");
         if (url.UserInfo.Length == 0) return text;
@@ -87,17 +87,17 @@ internal static partial class DkronHttp
         return text.Replace(url.UserInfo + "@", "", StringComparison.Ordinal);
     }
 
-    private static ImmutableSortedDictionary<string, string> Headers(string[] lines, List<string> notes)
+    private static ImmutableSortedDictionary<string, string> ParseHeaders(string[] lines, List<string> notes)
     {
         var headers = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase);
         foreach (var line in lines)
         {
             var colon = line.IndexOf(':', StringComparison.Ordinal);
             // A colon after a space belongs to the value, as in "Authorization Basic user:password".
-            if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '=')) throw new FormatException($"the header '{NameOnly(line)}' has no colon");
+            if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '=')) throw new FormatException($"the header '{MaskHeaderValue(line)}' has no colon");
             var (name, value) = (line[..colon].Trim(), line[(colon + 1)..].Trim());
             if (!value.All(char.IsAscii)) throw new FormatException($"the header {name} has letters that are not ASCII");
-            if (OfTheNode.Contains(name))
+            if (ReservedHeaders.Contains(name))
             {
                 notes.Add($"headers: {name} is set by the node itself");
                 continue;
@@ -116,12 +116,12 @@ internal static partial class DkronHttp
         if (reason.EndsWith("' is not an absolute http or https address", StringComparison.Ordinal)) return Redaction.HideInText(reason);
         return reason.Length >= start.Length + end.Length
             && reason.StartsWith(start, StringComparison.Ordinal) && reason.EndsWith(end, StringComparison.Ordinal)
-            ? start + NameOnly(reason[start.Length..^end.Length]) + end
+            ? start + MaskHeaderValue(reason[start.Length..^end.Length]) + end
             : reason;
     }
 
     // Viewers and the audit log show the error, so quote only text that looks like a header name.
-    private static string NameOnly(string line)
+    private static string MaskHeaderValue(string line)
     {
         if (line.Split([' ', '='], 2) is not [{ Length: > 0 } name, .. var rest]) return SecretNames.Mask;
         if (!name.All(c => char.IsAsciiLetter(c) || c == '-')) return SecretNames.Mask;
@@ -129,7 +129,7 @@ internal static partial class DkronHttp
     }
 
     // Returns null for invalid JSON. Dkron then sends the request without headers.
-    public static string[]? Lines(string? json)
+    public static string[]? ParseHeaderLines(string? json)
     {
         if (json is null) return [];
         try
@@ -142,23 +142,23 @@ internal static partial class DkronHttp
         }
     }
 
-    public static string ShowHeaders(ImmutableSortedDictionary<string, string> headers) =>
+    public static string FormatHeaders(ImmutableSortedDictionary<string, string> headers) =>
         JsonSerializer.Serialize(headers.Select(h => $"{h.Key}: {h.Value}"), new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
 
     // Dkron searches the text for the status code, so any separator works.
-    private static ImmutableArray<int> Codes(string? text)
+    private static ImmutableArray<int> ParseStatusCodes(string? text)
     {
         if (text is null) return [];
-        ImmutableArray<int> codes = [.. StatusCode().Matches(text).Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)).Distinct()];
+        ImmutableArray<int> codes = [.. StatusCodePattern().Matches(text).Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)).Distinct()];
         return codes.IsEmpty ? throw new FormatException($"expectCode '{text}' names no status code") : codes;
     }
 
-    private static string? Pattern(string? pattern)
+    private static string? ValidatePattern(string? pattern)
     {
         if (pattern is null) return null;
         try
         {
-            HttpWork.BodyPattern(pattern);
+            HttpWork.CompileBodyPattern(pattern);
             return pattern;
         }
         catch (Exception e) when (e is ArgumentException or NotSupportedException)
@@ -167,19 +167,19 @@ internal static partial class DkronHttp
         }
     }
 
-    private static HttpTls Tls(DkronJob job)
+    private static HttpTls ReadTls(DkronJob job)
     {
-        var skip = DkronJob.IsTrue(job.Config("tlsNoVerifyPeer"));
-        return new HttpTls(skip, skip ? null : job.Config("tlsRootCAsFile"), job.Config("tlsCertificateFile"), job.Config("tlsCertificateKeyFile"));
+        var skip = DkronJob.IsTrue(job.GetConfig("tlsNoVerifyPeer"));
+        return new HttpTls(skip, skip ? null : job.GetConfig("tlsRootCAsFile"), job.GetConfig("tlsCertificateFile"), job.GetConfig("tlsCertificateKeyFile"));
     }
 
-    public static TimeSpan Timeout(DkronJob job)
+    public static TimeSpan ReadTimeout(DkronJob job)
     {
         // Like Dkron, use the default for an unparsable value.
-        var given = int.TryParse(job.Config("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;
-        return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeout) : DefaultTimeout);
+        var given = int.TryParse(job.GetConfig("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;
+        return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeoutSeconds) : DefaultTimeoutSeconds);
     }
 
     [GeneratedRegex(@"(?<!\d)[1-5]\d\d(?!\d)", RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]
-    private static partial Regex StatusCode();
+    private static partial Regex StatusCodePattern();
 }

@@ -71,9 +71,9 @@ public static class DkronJobWriter
         json.WriteEndArray();
     }
 
-    private static void WriteProcessors(Utf8JsonWriter json, ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? processors, bool none)
+    private static void WriteProcessors(Utf8JsonWriter json, ImmutableSortedDictionary<string, ImmutableSortedDictionary<string, string>>? processors, bool nullIfEmpty)
     {
-        if (none && processors is null or { IsEmpty: true })
+        if (nullIfEmpty && processors is null or { IsEmpty: true })
         {
             json.WriteNull("processors"u8);
             return;

@@ -7,50 +7,50 @@ namespace Dcron.Application.Dkron;
 /// <summary>Converts Dkron's output processors to and from Dcron's output copies.</summary>
 internal static class DkronProcessors
 {
-    private const string DefaultFolder = "/var/log/dkron";
+    private const string DefaultDirectory = "/var/log/dkron";
 
-    private static readonly (string Name, OutputPlace To)[] Known = [("log", OutputPlace.Log), ("files", OutputPlace.File), ("syslog", OutputPlace.Syslog)];
+    private static readonly (string Name, OutputPlace To)[] Supported = [("log", OutputPlace.Log), ("files", OutputPlace.File), ("syslog", OutputPlace.Syslog)];
 
     public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
-        [.. (processors ?? Processors.Empty).Where(p => WhyNot(p.Key, p.Value) is null).Select(p => Read(p.Key, p.Value))];
+        [.. (processors ?? Processors.Empty).Where(p => WhyUnsupported(p.Key, p.Value) is null).Select(p => Read(p.Key, p.Value))];
 
     /// <summary>Returns a note for each processor that is stored but does not run.</summary>
-    public static IEnumerable<string> WithoutEffect(Processors? processors) =>
-        (processors ?? Processors.Empty).Select(p => WhyNot(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null).OfType<string>();
+    public static IEnumerable<string> DescribeUnsupported(Processors? processors) =>
+        (processors ?? Processors.Empty).Select(p => WhyUnsupported(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null).OfType<string>();
 
     /// <summary>Dkron allows only one processor of each kind.</summary>
-    public static Processors? Show(ImmutableArray<OutputCopy> copies) => copies.IsEmpty
+    public static Processors? ToProcessors(ImmutableArray<OutputCopy> copies) => copies.IsEmpty
         ? null
-        : copies.DistinctBy(copy => copy.To).ToImmutableSortedDictionary(copy => Known.First(k => k.To == copy.To).Name, Show, StringComparer.Ordinal);
+        : copies.DistinctBy(copy => copy.To).ToImmutableSortedDictionary(copy => Supported.First(k => k.To == copy.To).Name, ToConfig, StringComparer.Ordinal);
 
     /// <summary>Returns the processors that a client wrote, with the supported ones updated to the job's current output copies.</summary>
-    public static Processors? Over(Processors? written, ImmutableArray<OutputCopy> copies)
+    public static Processors? Merge(Processors? written, ImmutableArray<OutputCopy> copies)
     {
         // BodyOnly is ignored in the comparison, because copies stored by the first release include the whole response.
-        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))) return written ?? Show(copies);
-        return written.Where(p => WhyNot(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(Show(copies) ?? Processors.Empty);
+        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))) return written ?? ToProcessors(copies);
+        return written.Where(p => WhyUnsupported(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(ToProcessors(copies) ?? Processors.Empty);
     }
 
-    public static bool Same(Processors? a, Processors? b)
+    public static bool AreEqual(Processors? a, Processors? b)
     {
         if ((a?.Count ?? 0) != (b?.Count ?? 0)) return false;
         if (a is null || b is null) return true;
-        return a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.Same(p.Value, other));
+        return a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.MapsEqual(p.Value, other));
     }
 
-    private static string? WhyNot(string name, ImmutableSortedDictionary<string, string> config)
+    private static string? WhyUnsupported(string name, ImmutableSortedDictionary<string, string> config)
     {
-        if (!Known.Any(known => known.Name == name)) return $"Dcron has {string.Join(", ", Known.Select(known => known.Name))}";
-        return name == "files" && Folder(config) is var folder && !OutputCopy.IsAbsolute(folder) ? $"its log_dir '{folder}' is no absolute path" : null;
+        if (!Supported.Any(known => known.Name == name)) return $"Dcron has {string.Join(", ", Supported.Select(known => known.Name))}";
+        return name == "files" && GetLogDirectory(config) is var folder && !OutputCopy.IsAbsolute(folder) ? $"its log_dir '{folder}' is no absolute path" : null;
     }
 
     private static OutputCopy Read(string name, ImmutableSortedDictionary<string, string> config)
     {
-        var to = Known.First(known => known.Name == name).To;
-        return new OutputCopy(to, to == OutputPlace.File ? Folder(config) : null, DkronJob.IsTrue(config.GetValueOrDefault("forward"))) { BodyOnly = true };
+        var to = Supported.First(known => known.Name == name).To;
+        return new OutputCopy(to, to == OutputPlace.File ? GetLogDirectory(config) : null, DkronJob.IsTrue(config.GetValueOrDefault("forward"))) { BodyOnly = true };
     }
 
-    private static ImmutableSortedDictionary<string, string> Show(OutputCopy copy)
+    private static ImmutableSortedDictionary<string, string> ToConfig(OutputCopy copy)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         config["forward"] = copy.InHistory ? "true" : "false";
@@ -58,5 +58,5 @@ internal static class DkronProcessors
         return config.ToImmutable();
     }
 
-    private static string Folder(ImmutableSortedDictionary<string, string> config) => config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultFolder;
+    private static string GetLogDirectory(ImmutableSortedDictionary<string, string> config) => config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultDirectory;
 }

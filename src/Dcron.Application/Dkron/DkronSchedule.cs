@@ -12,12 +12,12 @@ internal static class DkronSchedule
     /// <exception cref="DkronRefusal">The schedule or time zone is invalid. The message matches Dkron's.</exception>
     public static Schedule Read(string text, string timeZone, JobId job, string parent)
     {
-        if (text.Length == 0 && parent.Length == 0) throw Wrong("empty spec string");
+        if (text.Length == 0 && parent.Length == 0) throw InvalidSchedule("empty spec string");
         var zone = timeZone;
-        var spec = TakeZone(text, ref zone, out var inText);
-        if (inText) Zone(timeZone, fromText: false);
-        var native = text.Length == 0 ? ManualSchedule.Word : Translate(Hash(spec, job), job, zoned: inText);
-        var own = Parse(native, Zone(zone, inText || spec.Length > 0 && spec[0] != '@'), job);
+        var spec = ExtractZone(text, ref zone, out var inText);
+        if (inText) ValidateZone(timeZone, fromText: false);
+        var native = text.Length == 0 ? ManualSchedule.Keyword : Translate(ExpandTildes(spec, job), job, zoned: inText);
+        var own = Parse(native, ValidateZone(zone, inText || spec.Length > 0 && spec[0] != '@'), job);
         return JobId.TryOf(parent, out var after) ? new AfterSchedule([after], AfterOn.Success, AfterJoin.All) : own;
     }
 
@@ -25,7 +25,7 @@ internal static class DkronSchedule
     public static string ParentOf(Schedule schedule) => schedule is AfterSchedule { On: AfterOn.Success, Jobs: [var parent] } ? parent.Value : "";
 
     /// <summary>Formats a schedule in Dkron's syntax where possible. A five-field expression gets a seconds field.</summary>
-    public static string Show(Schedule schedule)
+    public static string Format(Schedule schedule)
     {
         if (ParentOf(schedule).Length > 0) return "";
         if (schedule is not CronSchedule || schedule.Text is ['@', ..]) return schedule.Text;
@@ -34,7 +34,7 @@ internal static class DkronSchedule
     }
 
     // Replaces each '~' with the value that Dkron derives from the job name. Schedules with a descriptor are unchanged.
-    private static string Hash(string spec, JobId job)
+    private static string ExpandTildes(string spec, JobId job)
     {
         if (!spec.Contains('~')) return spec;
         var parts = spec.Split(' ');
@@ -49,33 +49,33 @@ internal static class DkronSchedule
         return string.Join(' ', parts);
     }
 
-    private static string TakeZone(string text, ref string zone, out bool inText)
+    private static string ExtractZone(string text, ref string zone, out bool inText)
     {
         var start = text.StartsWith("TZ=", StringComparison.Ordinal) ? 3 : text.StartsWith("CRON_TZ=", StringComparison.Ordinal) ? 8 : 0;
         inText = start > 0;
         if (!inText) return text;
         var end = text.IndexOf(' ', StringComparison.Ordinal);
-        if (end < 0) throw Wrong($"nothing follows the zone in '{text}'");
+        if (end < 0) throw InvalidSchedule($"nothing follows the zone in '{text}'");
         zone = text[start..end];
         return text[end..].Trim();
     }
 
     private static string Translate(string spec, JobId job, bool zoned)
     {
-        if (spec.Length == 0) throw Wrong("empty spec string");
-        if (spec[0] != '@') return Fields(spec, job);
+        if (spec.Length == 0) throw InvalidSchedule("empty spec string");
+        if (spec[0] != '@') return TranslateCron(spec, job);
         if (Descriptors.Contains(spec)) return spec;
         if (!zoned && spec is "@manually" or "@minutely") return spec;
-        if (!zoned && spec.StartsWith("@at ", StringComparison.Ordinal)) return At(spec[4..]);
-        if (!zoned && spec.StartsWith(DkronAfter.Prefix, StringComparison.Ordinal)) return After(spec);
-        if (spec.StartsWith("@every ", StringComparison.Ordinal)) return Every(spec);
-        throw Wrong("unrecognized descriptor: " + spec);
+        if (!zoned && spec.StartsWith("@at ", StringComparison.Ordinal)) return TranslateAt(spec[4..]);
+        if (!zoned && spec.StartsWith(DkronAfter.Prefix, StringComparison.Ordinal)) return TranslateAfter(spec);
+        if (spec.StartsWith("@every ", StringComparison.Ordinal)) return TranslateEvery(spec);
+        throw InvalidSchedule("unrecognized descriptor: " + spec);
     }
 
-    private static string Fields(string spec, JobId job)
+    private static string TranslateCron(string spec, JobId job)
     {
         var given = spec.Split([' ', '\t', '\n', '\r', '\v', '\f'], StringSplitOptions.RemoveEmptyEntries);
-        if (given.Length != 6) throw Wrong($"expected exactly 6 fields, found {given.Length}: [{string.Join(' ', given)}]");
+        if (given.Length != 6) throw InvalidSchedule($"expected exactly 6 fields, found {given.Length}: [{string.Join(' ', given)}]");
         var fields = new DkronCronField[6];
         try
         {
@@ -83,59 +83,59 @@ internal static class DkronSchedule
         }
         catch (FormatException e)
         {
-            throw Wrong(e.Message);
+            throw InvalidSchedule(e.Message);
         }
 
         var (day, weekday) = (fields[3], fields[5]);
-        if (day.IsStar || weekday.IsStar) return Join(fields, day.Text, weekday.Text);
+        if (day.IsStar || weekday.IsStar) return JoinFields(fields, day.Text, weekday.Text);
         // Either day field may match, so build a union. Omit an alternative that matches no date.
-        string[] either = [Join(fields, day.Text, "*"), Join(fields, "*", weekday.Text)];
+        string[] either = [JoinFields(fields, day.Text, "*"), JoinFields(fields, "*", weekday.Text)];
         var possible = either.Where(half => ScheduleParser.TryParse(half, null, job, out _, out _)).ToList();
         return string.Join(" | ", possible.Count > 0 ? possible : either);
     }
 
-    private static string Join(DkronCronField[] fields, string day, string weekday) =>
+    private static string JoinFields(DkronCronField[] fields, string day, string weekday) =>
         $"{fields[0].Text} {fields[1].Text} {fields[2].Text} {day} {fields[4].Text} {weekday}";
 
-    private static string Every(string spec)
+    private static string TranslateEvery(string spec)
     {
         var text = spec["@every ".Length..];
-        if (!GoDuration.TryParse(text, out var period)) throw Wrong($"failed to parse duration {spec}: time: invalid duration \"{text}\"");
+        if (!GoDuration.TryParse(text, out var period)) throw InvalidSchedule($"failed to parse duration {spec}: time: invalid duration \"{text}\"");
         var seconds = Math.Max(1, (long)Math.Floor(period.TotalSeconds));
-        return $"{EverySchedule.Word} {DurationText.Format(TimeSpan.FromSeconds(seconds))}";
+        return $"{EverySchedule.Keyword} {DurationText.Format(TimeSpan.FromSeconds(seconds))}";
     }
 
-    private static string At(string text)
+    private static string TranslateAt(string text)
     {
-        if (!GoTime.TryParse(text, out var at)) throw Wrong($"failed to parse date @at {text}: parsing time \"{text}\" as \"2006-01-02T15:04:05Z07:00\": cannot parse it");
-        return $"{OnceSchedule.Word} {Instants.Text(at ?? default)}";
+        if (!GoTime.TryParse(text, out var at)) throw InvalidSchedule($"failed to parse date @at {text}: parsing time \"{text}\" as \"2006-01-02T15:04:05Z07:00\": cannot parse it");
+        return $"{OnceSchedule.Keyword} {Instants.Text(at ?? default)}";
     }
 
-    private static string After(string spec)
+    private static string TranslateAfter(string spec)
     {
         try
         {
-            return $"{OnceSchedule.Word} {Instants.Text(DkronAfter.Parse(spec).At)}";
+            return $"{OnceSchedule.Keyword} {Instants.Text(DkronAfter.Parse(spec).At)}";
         }
         catch (FormatException e)
         {
-            throw Wrong(e.Message);
+            throw InvalidSchedule(e.Message);
         }
     }
 
     /// <param name="fromText">Whether to word the error like Dkron's schedule parser, instead of like its timezone field check.</param>
-    private static string? Zone(string zone, bool fromText)
+    private static string? ValidateZone(string zone, bool fromText)
     {
         if (zone is "" or "UTC") return zone.Length == 0 ? null : zone;
-        if (ScheduleParser.TryParse(ManualSchedule.Word, zone, JobId.Of("zone"), out _, out _)) return zone;
+        if (ScheduleParser.TryParse(ManualSchedule.Keyword, zone, JobId.Of("zone"), out _, out _)) return zone;
         var unknown = zone == "Local"
             ? "time zone Local differs from node to node; name the zone, such as Europe/Madrid"
             : "unknown time zone " + zone;
-        throw fromText ? Wrong($"provided bad location {zone}: {unknown}") : new DkronRefusal($"Job validation failed: {unknown}.");
+        throw fromText ? InvalidSchedule($"provided bad location {zone}: {unknown}") : new DkronRefusal($"Job validation failed: {unknown}.");
     }
 
     private static Schedule Parse(string native, string? zone, JobId job) =>
-        ScheduleParser.TryParse(native, zone, job, out var schedule, out var problems) ? schedule : throw Wrong(string.Join("; ", problems.Select(p => p.Message)));
+        ScheduleParser.TryParse(native, zone, job, out var schedule, out var problems) ? schedule : throw InvalidSchedule(string.Join("; ", problems.Select(p => p.Message)));
 
-    private static DkronRefusal Wrong(string message) => new($"Job validation failed: can't parse job schedule: {message}.");
+    private static DkronRefusal InvalidSchedule(string message) => new($"Job validation failed: can't parse job schedule: {message}.");
 }

@@ -13,26 +13,26 @@ internal static partial class DkronShell
     // Dkron sets this variable for every command.
     private const string JobVariable = "ENV_JOB_NAME";
 
-    private const long LeastMemory = 1L << 20;
+    private const long MinMemory = 1L << 20;
     private const long MaxMemory = 1L << 50;
 
-    private static readonly TimeSpan LeastTimeout = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MinTimeout = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan MaxTimeout = TimeSpan.FromDays(30);
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     /// <exception cref="FormatException">Dkron would accept the configuration, but every run would fail.</exception>
     /// <exception cref="DkronRefusal">The job must be rejected.</exception>
     public static DkronWork Read(DkronJob job)
     {
         var notes = new List<string>();
-        var timeout = Timeout(job);
-        var limit = MemoryLimit(job);
-        if (job.Config("su")?.Contains(':') == true)
+        var timeout = ReadTimeout(job);
+        var limit = ReadMemoryLimit(job);
+        if (job.GetConfig("su")?.Contains(':') == true)
             throw new DkronRefusal("Job validation failed: su names a group, which Dcron cannot set; give the user alone.");
-        return new DkronWork(Command(job, limit, notes), timeout, [.. notes]);
+        return new DkronWork(ReadCommand(job, limit, notes), timeout, [.. notes]);
     }
 
-    public static ImmutableSortedDictionary<string, string> Show(ShellWork shell, JobDefinition job)
+    public static ImmutableSortedDictionary<string, string> ToDkronConfig(ShellWork shell, JobDefinition job)
     {
         var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         config["command"] = shell.Command ?? ShellWords.Join(shell.Arguments);
@@ -47,11 +47,11 @@ internal static partial class DkronShell
         return config.ToImmutable();
     }
 
-    private static ShellWork Command(DkronJob job, long? limit, List<string> notes)
+    private static ShellWork ReadCommand(DkronJob job, long? limit, List<string> notes)
     {
-        if (job.Config("command") is not { } command) throw new FormatException("it has no command");
-        var work = new ShellWork { WorkingDirectory = job.Config("cwd"), User = job.Config("su"), Stdin = Payload(job), MemoryLimit = limit, Environment = Variables(job, notes) };
-        if (DkronJob.IsTrue(job.Config("shell"))) return work with { Command = command };
+        if (job.GetConfig("command") is not { } command) throw new FormatException("it has no command");
+        var work = new ShellWork { WorkingDirectory = job.GetConfig("cwd"), User = job.GetConfig("su"), Stdin = ReadPayload(job), MemoryLimit = limit, Environment = ReadEnvironment(job, notes) };
+        if (DkronJob.IsTrue(job.GetConfig("shell"))) return work with { Command = command };
 
         var words = ShellWords.Split(command, out var cutAt);
         if (words.IsEmpty || words[0].Length == 0) throw new FormatException("the command names no program");
@@ -59,33 +59,33 @@ internal static partial class DkronShell
         return work with { Arguments = words };
     }
 
-    private static TimeSpan? Timeout(DkronJob job)
+    private static TimeSpan? ReadTimeout(DkronJob job)
     {
-        if (job.Config("timeout") is not { } text) return null;
+        if (job.GetConfig("timeout") is not { } text) return null;
         if (!GoDuration.TryParse(text, out var timeout)) throw new DkronRefusal("Job validation failed: Error parsing job timeout value.");
         if (timeout <= TimeSpan.Zero) return null;
         // Clamp to the range that Dcron supports.
-        return timeout < LeastTimeout ? LeastTimeout : timeout > MaxTimeout ? MaxTimeout : timeout;
+        return timeout < MinTimeout ? MinTimeout : timeout > MaxTimeout ? MaxTimeout : timeout;
     }
 
-    private static long? MemoryLimit(DkronJob job)
+    private static long? ReadMemoryLimit(DkronJob job)
     {
-        if (job.Config("mem_limit") is not { } text) return null;
-        var read = MemoryText().Match(text.Trim());
+        if (job.GetConfig("mem_limit") is not { } text) return null;
+        var read = MemoryPattern().Match(text.Trim());
         if (!read.Success || !decimal.TryParse(read.Groups["number"].ValueSpan, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var number) || number > MaxMemory)
             throw new DkronRefusal("Job validation failed: Error parsing job memory limit value: it is a number of bytes, or a number and a unit such as 512MB.");
         var power = read.Groups["unit"].Value is { Length: > 0 } unit ? "BKMGT".IndexOf(char.ToUpperInvariant(unit[0]), StringComparison.Ordinal) : 0;
         for (var i = 0; i < power; i++) number *= 1024;
         // No process could run with less than 1 MiB.
-        return number <= 0 ? null : (long)Math.Clamp(number, LeastMemory, MaxMemory);
+        return number <= 0 ? null : (long)Math.Clamp(number, MinMemory, MaxMemory);
     }
 
-    private static string? Payload(DkronJob job)
+    private static string? ReadPayload(DkronJob job)
     {
-        if (job.Config("payload") is not { } payload) return null;
+        if (job.GetConfig("payload") is not { } payload) return null;
         try
         {
-            return Strict.GetString(Convert.FromBase64String(payload));
+            return StrictUtf8.GetString(Convert.FromBase64String(payload));
         }
         catch (Exception e) when (e is FormatException or DecoderFallbackException)
         {
@@ -93,10 +93,10 @@ internal static partial class DkronShell
         }
     }
 
-    private static ImmutableSortedDictionary<string, string> Variables(DkronJob job, List<string> notes)
+    private static ImmutableSortedDictionary<string, string> ReadEnvironment(DkronJob job, List<string> notes)
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        foreach (var item in job.Config("env")?.Split(',') ?? [])
+        foreach (var item in job.GetConfig("env")?.Split(',') ?? [])
         {
             var equals = item.IndexOf('=', StringComparison.Ordinal);
             if (equals > 0) variables[item[..equals]] = item[(equals + 1)..];
@@ -110,5 +110,5 @@ internal static partial class DkronShell
     [GeneratedRegex(
         @"^(?<number>\d+(\.\d+)?)\s*(?<unit>[KMGT]?B|[KMGT])?$",
         RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, System.Threading.Timeout.Infinite)]
-    private static partial Regex MemoryText();
+    private static partial Regex MemoryPattern();
 }

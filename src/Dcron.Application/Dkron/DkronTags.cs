@@ -8,7 +8,7 @@ namespace Dcron.Application.Dkron;
 internal static class DkronTags
 {
     // The default tags of every Dkron server. Jobs use them to mean "any one node".
-    private static readonly ImmutableSortedDictionary<string, string> Everywhere = new Dictionary<string, string>
+    private static readonly ImmutableSortedDictionary<string, string> DefaultTags = new Dictionary<string, string>
     {
         ["role"] = "dkron",
         ["dc"] = "dc1",
@@ -21,19 +21,19 @@ internal static class DkronTags
     public static Target Read(ImmutableSortedDictionary<string, string>? tags, Func<string, bool> known)
     {
         var wanted = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
-        int? least = null;
+        int? nodeCount = null;
         foreach (var (key, text) in tags ?? ImmutableSortedDictionary<string, string>.Empty)
         {
             var parts = text.Split(':');
-            if (parts.Length == 2) least = Math.Min(least ?? int.MaxValue, Count(key, text, parts[1]));
-            if (Everywhere.GetValueOrDefault(key) != parts[0] || known(key)) wanted[key] = parts[0];
+            if (parts.Length == 2) nodeCount = Math.Min(nodeCount ?? int.MaxValue, ParseNodeCount(key, text, parts[1]));
+            if (DefaultTags.GetValueOrDefault(key) != parts[0] || known(key)) wanted[key] = parts[0];
         }
 
-        return new Target(wanted.ToImmutable(), least);
+        return new Target(wanted.ToImmutable(), nodeCount);
     }
 
     /// <summary>Returns null if the target has no tags. Dkron cannot express "any one node" without a tag.</summary>
-    public static ImmutableSortedDictionary<string, string>? Show(Target target)
+    public static ImmutableSortedDictionary<string, string>? ToTags(Target target)
     {
         if (target.Tags.IsEmpty) return null;
         var first = target.Tags.Keys.First();
@@ -42,7 +42,7 @@ internal static class DkronTags
             : target.Tags;
     }
 
-    private static int Count(string key, string text, string count) =>
+    private static int ParseNodeCount(string key, string text, string count) =>
         int.TryParse(count, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number is > 0 and <= 10_000
             ? number
             : throw new DkronRefusal($"Job validation failed: the tag '{key}' is '{text}', and behind its colon is no number of nodes from 1 to 10000; the job would never run.");

@@ -9,40 +9,40 @@ internal static class DkronView
     /// <summary>The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.</summary>
     public const string CrontabKey = "watched-crontab";
 
-    public static DkronJob Of(JobView view, DateTimeOffset now)
+    public static DkronJob FromJob(JobView view, DateTimeOffset now)
     {
         var (definition, tally) = (view.Definition, view.Counters);
-        var carried = DkronExtraFields.Of(definition);
-        return Over(Plain(definition), carried, definition) with
+        var extra = DkronExtraFields.FromDefinition(definition);
+        return ApplyExtraFields(FromDefinition(definition), extra, definition) with
         {
             Disabled = view.Pause is { Rule: null },
             // Keeps the order in which the client listed them.
-            DependentJobs = [.. (carried.Job.DependentJobs ?? []).Union(view.Followers.Select(f => f.Value))],
-            Status = Status(view) ?? carried.Job.Status,
-            SuccessCount = tally.Succeeded + carried.Job.SuccessCount,
-            ErrorCount = tally.Failed + carried.Job.ErrorCount,
-            LastSuccess = Instants.Latest(tally.LastSuccess, carried.Job.LastSuccess),
-            LastError = Instants.Latest(tally.LastFailure, carried.Job.LastError),
-            Next = Next(view, now),
+            DependentJobs = [.. (extra.Job.DependentJobs ?? []).Union(view.Dependents.Select(f => f.Value))],
+            Status = GetStatus(view) ?? extra.Job.Status,
+            SuccessCount = tally.Succeeded + extra.Job.SuccessCount,
+            ErrorCount = tally.Failed + extra.Job.ErrorCount,
+            LastSuccess = Instants.Latest(tally.LastSuccess, extra.Job.LastSuccess),
+            LastError = Instants.Latest(tally.LastFailure, extra.Job.LastError),
+            Next = GetNextTime(view, now),
         };
     }
 
     /// <summary>Converts the definition alone, ignoring its stored Dkron fields.</summary>
-    public static DkronJob Plain(JobDefinition job)
+    public static DkronJob FromDefinition(JobDefinition job)
     {
-        var (executor, config) = DkronWork.Show(job);
+        var (executor, config) = DkronWork.ToExecutor(job);
         return new DkronJob
         {
             Name = job.Name.Value,
             TimeZone = job.Schedule.TimeZone ?? "",
-            Schedule = DkronSchedule.Show(job.Schedule),
+            Schedule = DkronSchedule.Format(job.Schedule),
             ParentJob = DkronSchedule.ParentOf(job.Schedule),
             Owner = job.Owner.Name,
             OwnerEmail = job.Owner.Email,
-            Tags = DkronTags.Show(job.Target),
+            Tags = DkronTags.ToTags(job.Target),
             Metadata = job.Crontab is { } source ? job.Labels.SetItem(CrontabKey, source.ToString()) : job.Labels,
             Retries = job.Retry.Attempts - 1,
-            Processors = DkronProcessors.Show(job.CopyOutput),
+            Processors = DkronProcessors.ToProcessors(job.CopyOutput),
             Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.Allow : DkronJob.Forbid,
             Executor = executor,
             ExecutorConfig = config,
@@ -52,22 +52,22 @@ internal static class DkronView
         };
     }
 
-    private static DkronJob Over(DkronJob plain, DkronExtraFields carried, JobDefinition definition)
+    private static DkronJob ApplyExtraFields(DkronJob plain, DkronExtraFields extra, JobDefinition definition)
     {
-        var written = carried.Job with { Name = plain.Name };
-        var job = plain with { DisplayName = written.DisplayName, Processors = DkronProcessors.Over(written.Processors, definition.CopyOutput) };
-        if (carried.Has("schedule") && Means(definition.Schedule, () => DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)))
+        var written = extra.Job with { Name = plain.Name };
+        var job = plain with { DisplayName = written.DisplayName, Processors = DkronProcessors.Merge(written.Processors, definition.CopyOutput) };
+        if (extra.Has("schedule") && IsEquivalent(definition.Schedule, () => DkronSchedule.Read(written.Schedule, written.TimeZone, definition.Name, plain.ParentJob)))
             job = job with { Schedule = written.Schedule, TimeZone = written.TimeZone };
-        if (carried.Has("executor") && Means((definition.Work, definition.Timeout), () => DkronWork.Read(written) is var work ? (work.Work, work.Timeout) : default))
+        if (extra.Has("executor") && IsEquivalent((definition.Work, definition.Timeout), () => DkronWork.Read(written) is var work ? (work.Work, work.Timeout) : default))
             job = job with { Executor = written.Executor, ExecutorConfig = written.ExecutorConfig };
-        if (carried.Has("tags") && Means(definition.Target, () => DkronTags.Read(written.Tags, definition.Target.Tags.ContainsKey)))
+        if (extra.Has("tags") && IsEquivalent(definition.Target, () => DkronTags.Read(written.Tags, definition.Target.Tags.ContainsKey)))
             job = job with { Tags = written.Tags };
-        if (carried.Has("concurrency") && definition.Overlap == OverlapPolicy.Allow)
+        if (extra.Has("concurrency") && definition.Overlap == OverlapPolicy.Allow)
             job = job with { Concurrency = written.Concurrency };
         return job;
     }
 
-    private static bool Means<T>(T present, Func<T> written)
+    private static bool IsEquivalent<T>(T present, Func<T> written)
     {
         try
         {
@@ -80,7 +80,7 @@ internal static class DkronView
     }
 
     // Dkron's status for the latest execution. Skipped and cancelled ones are ignored, because Dkron would not record them.
-    private static string? Status(JobView view)
+    private static string? GetStatus(JobView view)
     {
         foreach (var last in view.Last)
         {
@@ -92,7 +92,7 @@ internal static class DkronView
     }
 
     // Dkron shows starts_at while it is in the future, and still shows a disabled job's next time. A quarantined job's schedule may throw.
-    private static DateTimeOffset? Next(JobView view, DateTimeOffset now)
+    private static DateTimeOffset? GetNextTime(JobView view, DateTimeOffset now)
     {
         if (view.Definition.StartsAt > now) return view.Definition.StartsAt;
         if (view.Pause is null && !view.Next.IsEmpty) return view.Next[0];

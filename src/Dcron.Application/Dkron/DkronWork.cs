@@ -36,11 +36,11 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
 
     /// <summary>Returns the closest Dkron executor and configuration for the job's work.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The kind of work has no Dkron equivalent.</exception>
-    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) Show(JobDefinition job) => job.Work switch
+    public static (string Executor, ImmutableSortedDictionary<string, string>? Config) ToExecutor(JobDefinition job) => job.Work switch
     {
-        ShellWork shell => ("shell", DkronShell.Show(shell, job)),
-        HttpWork http => ("http", DkronHttp.Show(http, job)),
-        ConnectorWork connector => (connector.Kind, DkronConnectors.Show(connector, job)),
+        ShellWork shell => ("shell", DkronShell.ToDkronConfig(shell, job)),
+        HttpWork http => ("http", DkronHttp.ToDkronConfig(http, job)),
+        ConnectorWork connector => (connector.Kind, DkronConnectors.ToDkronConfig(connector, job)),
         NoopWork => (NoopWork.KindName, null),
         ForeignWork foreign => (foreign.Executor, foreign.Config),
         _ => throw new ArgumentOutOfRangeException(nameof(job), job.Work.Kind, "This kind of work has no form in Dkron's terms."),

@@ -6,7 +6,7 @@ namespace Dcron.Application.Dkron;
 internal static class GoDuration
 {
     /// <summary>Go's limit of about 292 years.</summary>
-    private const decimal Max = long.MaxValue / 100;
+    private const decimal MaxTicks = long.MaxValue / 100;
 
     // Longer names first: "ms" is not "m".
     private static readonly (string Unit, decimal Ticks)[] Units =
@@ -27,11 +27,11 @@ internal static class GoDuration
         var ticks = 0m;
         while (!rest.IsEmpty)
         {
-            if (!TakeNumber(ref rest, out var number) || !TakeUnit(ref rest, out var unit)) return false;
+            if (!TryReadNumber(ref rest, out var number) || !TryReadUnit(ref rest, out var unit)) return false;
             // Check before multiplying, which could overflow.
-            if (number > Max / unit) return false;
+            if (number > MaxTicks / unit) return false;
             ticks += number * unit;
-            if (ticks > Max) return false;
+            if (ticks > MaxTicks) return false;
         }
 
         duration = TimeSpan.FromTicks(negative ? -(long)ticks : (long)ticks);
@@ -47,7 +47,7 @@ internal static class GoDuration
         return minutes > 0 ? string.Create(CultureInfo.InvariantCulture, $"{minutes}m{seconds}s") : seconds + "s";
     }
 
-    private static bool TakeNumber(ref ReadOnlySpan<char> rest, out decimal number)
+    private static bool TryReadNumber(ref ReadOnlySpan<char> rest, out decimal number)
     {
         var end = rest.IndexOfAnyExcept("0123456789.");
         number = 0;
@@ -57,7 +57,7 @@ internal static class GoDuration
         return decimal.TryParse(digits, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out number);
     }
 
-    private static bool TakeUnit(ref ReadOnlySpan<char> rest, out decimal ticks)
+    private static bool TryReadUnit(ref ReadOnlySpan<char> rest, out decimal ticks)
     {
         var end = rest.IndexOfAny("0123456789.");
         var name = end < 0 ? rest : rest[..end];

@@ -36,7 +36,7 @@ public static class GoJson
     }
 
     /// <exception cref="GoJsonException">The string contains an unpaired surrogate.</exception>
-    public static string TextOf(JsonElement element, string field)
+    public static string GetString(JsonElement element, string field)
     {
         try
         {
@@ -49,7 +49,7 @@ public static class GoJson
     }
 
     /// <exception cref="GoJsonException">The name contains an unpaired surrogate.</exception>
-    public static string NameOf(JsonProperty member)
+    public static string GetName(JsonProperty member)
     {
         try
         {
@@ -61,7 +61,7 @@ public static class GoJson
         }
     }
 
-    public static GoJsonException Mismatch(JsonElement element, string field, string goType)
+    public static GoJsonException TypeMismatch(JsonElement element, string field, string goType)
     {
         var kind = element.ValueKind switch
         {

@@ -10,7 +10,7 @@ public static class GoTime
 
     private const string WithOffset = "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz";
 
-    private static readonly string[] Read = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", WithOffset];
+    private static readonly string[] InputFormats = ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", WithOffset];
 
     public static string Format(DateTimeOffset time) => Instants.ExactText(time);
 
@@ -25,8 +25,8 @@ public static class GoTime
     public static bool TryParse(string text, out DateTimeOffset? time)
     {
         time = null;
-        var cut = CutFraction(text);
-        if (!DateTimeOffset.TryParseExact(cut, Read, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var read)) return false;
+        var cut = TruncateFraction(text);
+        if (!DateTimeOffset.TryParseExact(cut, InputFormats, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var read)) return false;
         if (read.Year > 1) time = read;
         return true;
     }
@@ -41,7 +41,7 @@ public static class GoTime
     }
 
     // Go writes up to nine fractional digits, but .NET supports only seven.
-    private static string CutFraction(string text)
+    private static string TruncateFraction(string text)
     {
         var dot = text.IndexOf('.', StringComparison.Ordinal);
         if (dot < 0) return text;

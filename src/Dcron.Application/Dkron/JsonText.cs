@@ -16,7 +16,7 @@ public static class JsonText
     };
 
     /// <summary>Returns null if the member is missing or null, or if the object has a name with invalid Unicode, which its reader rejects later.</summary>
-    public static JsonElement? MemberOf(JsonElement root, string name)
+    public static JsonElement? FindMember(JsonElement root, string name)
     {
         try
         {
@@ -34,7 +34,7 @@ public static class JsonText
         // Remove the 0-based position that the reader appends to its message.
         var what = e.Message.Split(" LineNumber:", 2)[0].Split(" Path:", 2)[0].TrimEnd(' ', '|');
         return e.LineNumber is { } line && e.BytePositionInLine is { } at
-            ? $"The body is not acceptable JSON at line {line + 1}, byte {at + 1}: {Excerpt.Within(what, 300)}"
-            : $"The body is not acceptable JSON: {Excerpt.Within(what, 300)}";
+            ? $"The body is not acceptable JSON at line {line + 1}, byte {at + 1}: {Excerpt.Truncate(what, 300)}"
+            : $"The body is not acceptable JSON: {Excerpt.Truncate(what, 300)}";
     }
 }

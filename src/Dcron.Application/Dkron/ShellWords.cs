@@ -26,7 +26,7 @@ public static class ShellWords
             else if (c == '\\' && quote != '\'')
             {
                 if (++i == line.Length) throw new FormatException("the command ends in a backslash");
-                (word ??= new StringBuilder()).Append(Escaped(line[i]));
+                (word ??= new StringBuilder()).Append(Unescape(line[i]));
             }
             else if (quote != '\0')
             {
@@ -72,7 +72,7 @@ public static class ShellWords
     /// <summary>The inverse of <see cref="Split"/>.</summary>
     public static string Join(IEnumerable<string> words) => string.Join(' ', words.Select(Quote));
 
-    private static char Escaped(char c) => c switch { 't' => '\t', 'n' => '\n', _ => c };
+    private static char Unescape(char c) => c switch { 't' => '\t', 'n' => '\n', _ => c };
 
     private static string Quote(string word) =>
         word.Length > 0 && word.All(c => char.IsLetterOrDigit(c) || "_-+=:,./@%".Contains(c, StringComparison.Ordinal))

@@ -15,10 +15,10 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public bool CanBeForced { get; init; }
 
     /// <summary>Whether the caller's credentials are missing or no longer valid.</summary>
-    public bool SignedOut => kind == ProblemKind.Unauthenticated || kind == ProblemKind.TooManyAttempts;
+    public bool IsUnauthenticated => kind == ProblemKind.Unauthenticated || kind == ProblemKind.TooManyAttempts;
 
     /// <summary>Authentication or authorization failed.</summary>
-    public bool IsDenial => SignedOut || kind == ProblemKind.Forbidden;
+    public bool IsDenial => IsUnauthenticated || kind == ProblemKind.Forbidden;
 
     public static RefusalException Invalid(params IReadOnlyList<Problem> fields) =>
         new(ProblemKind.InvalidDocument, Problem.Summary(fields)) { Fields = fields };
@@ -26,7 +26,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
     /// <exception cref="InvalidOperationException">The reply is not a rejection of an unconditional command.</exception>
-    public static RefusalException Of(JobReply reply) => reply switch
+    public static RefusalException FromReply(JobReply reply) => reply switch
     {
         JobReply.NotFound missing => NotFound(missing.Job),
         JobReply.Refused refused => new RefusalException(ProblemKind.Refused, StoredReason.Display(refused.Reason)),

@@ -7,26 +7,26 @@ public class NumberedRing<T>(int capacity)
     private readonly Lock gate = new();
     private readonly T[] ring = new T[capacity];
     private long last;
-    private TaskCompletionSource more = NewSignal();
+    private TaskCompletionSource itemsAdded = NewSignal();
 
-    public long Last
+    public long LastNumber
     {
         get { lock (gate) return this.last; }
     }
 
-    /// <param name="make">Creates the stored item from its number and the input.</param>
-    public void Add<TCome>(IReadOnlyCollection<TCome> come, Func<long, TCome, T> make)
+    /// <param name="create">Creates the stored item from its number and the input.</param>
+    public void Add<TInput>(IReadOnlyCollection<TInput> inputs, Func<long, TInput, T> create)
     {
         TaskCompletionSource waiting;
         lock (gate)
         {
-            foreach (var one in come)
+            foreach (var one in inputs)
             {
                 this.last++;
-                ring[this.last % ring.Length] = make(this.last, one);
+                ring[this.last % ring.Length] = create(this.last, one);
             }
 
-            (waiting, more) = (more, NewSignal());
+            (waiting, itemsAdded) = (itemsAdded, NewSignal());
         }
 
         waiting.TrySetResult();
@@ -35,11 +35,11 @@ public class NumberedRing<T>(int capacity)
     /// <summary>Returns up to <paramref name="limit"/> items after <paramref name="number"/>.</summary>
     /// <param name="missed">Whether some of those items have already been overwritten.</param>
     /// <param name="changed">Completes when more items are added.</param>
-    public IReadOnlyList<T> After(long number, int limit, out bool missed, out Task changed)
+    public IReadOnlyList<T> ReadAfter(long number, int limit, out bool missed, out Task changed)
     {
         lock (gate)
         {
-            changed = more.Task;
+            changed = itemsAdded.Task;
             var first = Math.Max(1, this.last - ring.Length + 1);
             missed = number + 1 < first;
             var from = Math.Max(number + 1, first);

@@ -10,37 +10,37 @@ namespace Dcron.Application.Events;
 /// <summary>Filters updates for one label-restricted client, keeping those about its jobs and those about no job.</summary>
 public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, TimeProvider clock)
 {
-    private const int LookupsAtOnce = 32;
+    private const int MaxParallelLookups = 32;
 
     // An update arrives before the read model reflects it.
-    private static readonly TimeSpan PictureWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MaxReadModelLag = TimeSpan.FromSeconds(5);
 
-    private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> changed = [];
+    private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> recentlyChanged = [];
 
-    public async Task<IReadOnlyList<NumberedUpdate>> PickAsync(IReadOnlyList<NumberedUpdate> updates, CancellationToken cancel)
+    public async Task<IReadOnlyList<NumberedUpdate>> FilterAsync(IReadOnlyList<NumberedUpdate> updates, CancellationToken cancel)
     {
-        foreach (var (job, (_, at)) in changed)
-            if (clock.GetElapsedTime(at) > PictureWithin) changed.Remove(job);
+        foreach (var (job, (_, at)) in recentlyChanged)
+            if (clock.GetElapsedTime(at) > MaxReadModelLag) recentlyChanged.Remove(job);
         var names = updates.Select(one => one.Update).OfType<Update.JobChanged>().Select(change => change.Job).Distinct().ToList();
-        foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => AskAsync(job, cancel))))) changed[job] = (seen, clock.GetTimestamp());
+        foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => LoadJobAsync(job, cancel))))) recentlyChanged[job] = (seen, clock.GetTimestamp());
 
-        var picture = jobs.Current;
+        var readModel = jobs.Current;
         var visible = updates.Where(one => UpdateJson.JobOf(one.Update) is not { } job || Find(job) is not null).ToList();
-        var doubtful = visible.Select(one => RunOf(one.Update)).OfType<ExecutionId>().Distinct().Where(run => !Find(run.Job)!.Includes(run)).ToList();
+        var doubtful = visible.Select(one => GetExecution(one.Update)).OfType<ExecutionId>().Distinct().Where(run => !Find(run.Job)!.Includes(run)).ToList();
         var hidden = new HashSet<ExecutionId>();
-        foreach (var some in doubtful.Chunk(LookupsAtOnce))
+        foreach (var some in doubtful.Chunk(MaxParallelLookups))
             foreach (var (run, seen) in some.Zip(await Task.WhenAll(some.Select(id => IsVisibleAsync(id, cancel)))))
                 if (!seen) hidden.Add(run);
-        return [.. visible.Where(one => !IsOfPredecessor(one.Update))];
+        return [.. visible.Where(one => !BelongsToEarlierJob(one.Update))];
 
-        VisibleJob? Find(JobId job) => changed.TryGetValue(job, out var lately) ? lately.Seen : VisibleJob.Of(picture.Find(job));
+        VisibleJob? Find(JobId job) => recentlyChanged.TryGetValue(job, out var lately) ? lately.Seen : VisibleJob.FromView(readModel.Find(job));
 
-        bool IsOfPredecessor(Update update) => update is Update.DueTimesSkipped skipped
+        bool BelongsToEarlierJob(Update update) => update is Update.DueTimesSkipped skipped
             ? Find(skipped.Job)!.Present is not { } present || skipped.At < present.CreatedAt
-            : RunOf(update) is { } id && hidden.Contains(id);
+            : GetExecution(update) is { } id && hidden.Contains(id);
     }
 
-    private static ExecutionId? RunOf(Update update) => update switch
+    private static ExecutionId? GetExecution(Update update) => update switch
     {
         Update.AttemptStarted started => started.Attempt.Execution,
         Update.AttemptFinished finished => finished.Attempt.Execution,
@@ -60,24 +60,24 @@ public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, Tim
         }
     }
 
-    private async Task<VisibleJob?> AskAsync(JobId job, CancellationToken cancel)
+    private async Task<VisibleJob?> LoadJobAsync(JobId job, CancellationToken cancel)
     {
         try
         {
-            if (await client.FindJobAsync(job, cancel) is { } present) return VisibleJob.Of(present);
+            if (await client.FindJobAsync(job, cancel) is { } present) return VisibleJob.FromView(present);
             var deleted = await client.FindDeletedAsync(job, cancel);
-            return clock.GetUtcNow() - deleted?.At < PictureWithin ? new VisibleJob(null, deleted) : null;
+            return clock.GetUtcNow() - deleted?.At < MaxReadModelLag ? new VisibleJob(null, deleted) : null;
         }
         catch (SchedulerUnavailableException)
         {
-            return VisibleJob.Of(jobs.Current.Find(job));
+            return VisibleJob.FromView(jobs.Current.Find(job));
         }
     }
 
     /// <summary>A job that the client may see, which either exists or was just deleted.</summary>
     private sealed record VisibleJob(JobView? Present, DeletedJob? Deleted)
     {
-        public static VisibleJob? Of(JobView? job) => job is null ? null : new VisibleJob(job, null);
+        public static VisibleJob? FromView(JobView? job) => job is null ? null : new VisibleJob(job, null);
 
         // A job may be deleted as soon as its run ends, before that update is sent.
         public bool Includes(ExecutionId run) => Present?.Includes(run) ?? Deleted?.Record?.Last.Any(last => last.Execution == run) == true;

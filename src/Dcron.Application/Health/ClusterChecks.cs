@@ -11,36 +11,36 @@ namespace Dcron.Application.Health;
 /// <summary>Pure functions that compute findings about the scheduler and its store.</summary>
 internal static class ClusterChecks
 {
-    private const string CheckStore = "Check the store (disk, database or etcd)";
+    private const string StoreRemedy = "Check the store (disk, database or etcd)";
 
     /// <summary>The finding for a check that got no response.</summary>
-    public static Finding Unanswered(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
+    public static Finding NoResponse(string check, string why) => new(check, "no-response", Severity.Critical, why, check switch
     {
         "cluster" => "Check that node's log for the seed nodes that it cannot join.",
         "scheduler" => "Start a node with the scheduler role. After a crash, a standby takes over within seconds.",
-        "journal" => $"{CheckStore} and the log of the active scheduler.",
+        "journal" => $"{StoreRemedy} and the log of the active scheduler.",
         _ => "Check the log of the active scheduler.",
     });
 
-    public static Finding Membership(ImmutableArray<NodeView> nodes)
+    public static Finding CheckMembership(ImmutableArray<NodeView> nodes)
     {
         var up = nodes.Count(node => node.Status == "up");
         var detail = $"{up} of {nodes.Length} nodes are up";
-        return up == 0 ? Unanswered("cluster", detail) with { Code = "not-joined" }
-            : nodes.Any(NodeChecks.IsAway) ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
+        return up == 0 ? NoResponse("cluster", detail) with { Code = "not-joined" }
+            : nodes.Any(NodeChecks.IsUnreachableOrDown) ? new Finding("cluster", "nodes-away", Severity.Warning, detail, "")
             : Finding.Ok("cluster", detail);
     }
 
     // A pause is not a fault, but it explains why nothing runs.
-    public static Finding Scheduler(ClusterView cluster) => Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
-        + (cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.Covers))));
+    public static Finding CheckScheduler(ClusterView cluster) => Finding.Ok("scheduler", $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}"
+        + (cluster.Pauses.IsEmpty ? "" : "; paused: " + string.Join(", ", cluster.Pauses.Select(pause => pause.ScopeDescription))));
 
-    public static Finding Journal(ClusterView cluster) => cluster.PartitionsDown == 0
+    public static Finding CheckJournal(ClusterView cluster) => cluster.PartitionsDown == 0
         ? Finding.Ok("journal", $"All {cluster.Partitions} partitions can write")
-        : Unanswered("journal", $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
+        : NoResponse("journal", $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts still run, "
             + "but their jobs make no other progress") with { Code = "journal-down" };
 
-    public static Finding Store(StoreStatus store)
+    public static Finding CheckStoreHealth(StoreStatus store)
     {
         if (store.IsHealthy) return Finding.Ok("store", store.Description);
         var severity = store.IsCritical ? Severity.Critical : Severity.Warning;
@@ -48,9 +48,9 @@ internal static class ClusterChecks
     }
 
     public static Finding UnknownFormat(string why) => new(
-        "format", "store-unreachable", Severity.Warning, $"The store {why}, so its format is unknown", $"{CheckStore} and this node's connection to it.");
+        "format", "store-unreachable", Severity.Warning, $"The store {why}, so its format is unknown", $"{StoreRemedy} and this node's connection to it.");
 
-    public static Finding History(ImmutableArray<HistoryHealth> found)
+    public static Finding CheckHistory(ImmutableArray<HistoryHealth> found)
     {
         if (found.IsEmpty) return Warning("history-unreachable", "No history writer is responding");
         if (found.FirstOrDefault(one => one.Failing is not null) is { } failing)
@@ -74,29 +74,29 @@ internal static class ClusterChecks
             new("history", code, Severity.Warning, cause, "Jobs still run, but their history may be incomplete. See docs/operate/history-retention.md.");
     }
 
-    public static Finding Settings(ImmutableArray<NodeView> nodes) => nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
+    public static Finding CheckSettings(ImmutableArray<NodeView> nodes) => nodes.Where(node => node.Disagreement is not null).ToList() is { Count: > 0 } differing
         ? new Finding(
             "settings", "settings-differ", Severity.Warning, string.Join("; ", differing.Select(node => $"node {node.Name}: {node.Disagreement}")),
             "Use the same values for these settings on all nodes, and reload or restart the nodes that you change.")
         : Finding.Ok("settings", "Cluster-wide settings match on all nodes");
 
-    public static IEnumerable<Finding> Pauses(ClusterView cluster) =>
+    public static IEnumerable<Finding> CheckPauses(ClusterView cluster) =>
         from pause in cluster.Pauses
         where pause.Label is null
-        select pause.By == ClusterFindings.Restorer
+        select pause.By == ClusterFindings.RestorePauseAuthor
             ? ClusterFindings.UnfinishedRestore(pause.Reason)
             : new Finding("pause", "all-paused", Severity.Warning, Describe(pause), "Run 'dcron cluster resume' to resume them.") { Since = pause.At };
 
-    public static IEnumerable<Finding> Awaited(IEnumerable<AwaitedNode> nodes) =>
+    public static IEnumerable<Finding> CheckAwaitedNodes(IEnumerable<AwaitedNode> nodes) =>
         from node in nodes
         let attempts = node.Attempts == 1 ? "1 attempt is" : $"{node.Attempts} attempts are"
         select new Finding(
             "awaited", "node-awaited", Severity.Warning, $"{node.Name} is away, and {attempts} awaited until {Instants.Text(node.Until)}",
             $"Start dcrond there. Run 'dcron cluster down {node.Name}' only if the machine is dead, because commands may still be running on it.")
-            .OfNodes(node.Name);
+            .ForNodes(node.Name);
 
-    public static IEnumerable<Finding> Stalls(ClusterView cluster) => cluster.Stalls is { } stalls
-        ? stalls.Select(stall => new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy) { Since = stall.Since }.OfNodes(stall.Node))
+    public static IEnumerable<Finding> CheckStalls(ClusterView cluster) => cluster.Stalls is { } stalls
+        ? stalls.Select(stall => new Finding("work", stall.Cause, Severity.Critical, stall.Summary, stall.Remedy) { Since = stall.Since }.ForNodes(stall.Node))
         : [new Finding("work", "stalls-unknown", Severity.Warning, "stalls are not detected by the release of the active scheduler", "Upgrade all nodes.")];
 
     private static string Describe(PauseRule pause)

@@ -26,52 +26,52 @@ public sealed class HealthReader(
     public Task<HealthReport> ReadAsync(Caller caller, CancellationToken cancel) => ReadAsync(caller, ReportTimeout, isProbe: false, cancel);
 
     /// <summary>Runs only the cheap checks. The job findings cover only jobs that are not running.</summary>
-    public Task<HealthReport> ProbeAsync(CancellationToken cancel) => ReadAsync(Caller.Anybody, ProbeTimeout, isProbe: true, cancel);
+    public Task<HealthReport> ProbeAsync(CancellationToken cancel) => ReadAsync(Caller.Anonymous, ProbeTimeout, isProbe: true, cancel);
 
     private async Task<HealthReport> ReadAsync(Caller caller, TimeSpan timeout, bool isProbe, CancellationToken cancel)
     {
         using var timer = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
-        var (view, stop) = (views.Of(caller), either.Token);
+        var (view, stop) = (views.GetView(caller), either.Token);
         var (nodes, cluster) = (view.Client.ListNodesAsync(stop), view.Client.ShowClusterAsync(stop));
         List<Task<IEnumerable<Finding>>> checks =
         [
-            Check("cluster", async () => [ClusterChecks.Membership(await nodes)]),
-            Check("scheduler", async () => [ClusterChecks.Scheduler(await cluster)]),
-            Check("journal", async () => [ClusterChecks.Journal(await cluster)]),
-            Check("history", async () => [ClusterChecks.History(await view.Client.CheckHistoryAsync(stop))]),
-            Check("settings", async () => [ClusterChecks.Settings(await nodes)]),
+            RunCheckAsync("cluster", async () => [ClusterChecks.CheckMembership(await nodes)]),
+            RunCheckAsync("scheduler", async () => [ClusterChecks.CheckScheduler(await cluster)]),
+            RunCheckAsync("journal", async () => [ClusterChecks.CheckJournal(await cluster)]),
+            RunCheckAsync("history", async () => [ClusterChecks.CheckHistory(await view.Client.CheckHistoryAsync(stop))]),
+            RunCheckAsync("settings", async () => [ClusterChecks.CheckSettings(await nodes)]),
             ReadStoreAsync(timeout / 4, cancel),
         ];
-        if (services.GetService<NodeCrontabs>() is { } crontabs) checks.Add(Task.FromResult(NodeChecks.OfCron(crontabs, caller.IsLimited)));
+        if (services.GetService<NodeCrontabs>() is { } crontabs) checks.Add(Task.FromResult(NodeChecks.CheckCrontabs(crontabs, caller.IsLimitedToLabels)));
         await ((Task)cluster).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var shown = cluster.IsCompletedSuccessfully ? await cluster : null;
-        if (!isProbe) checks.Add(Check("nodes", async () => NodeChecks.Of(await nodes, shown?.List, clock.GetUtcNow())));
+        if (!isProbe) checks.Add(RunCheckAsync("nodes", async () => NodeChecks.CheckNodes(await nodes, shown?.List, clock.GetUtcNow())));
         if (shown is not null) checks.Add(isProbe ? Task.FromResult(ProbeWork(shown)) : ReadWorkAsync(shown));
         var firing = 0;
-        if (shown is not null && !isProbe) checks.AddRange(Check("alerts", ReadAlertsAsync), Check("channels", ReadChannelsAsync));
+        if (shown is not null && !isProbe) checks.AddRange(RunCheckAsync("alerts", ReadAlertsAsync), RunCheckAsync("channels", ReadChannelsAsync));
         return new HealthReport([.. (await Task.WhenAll(checks)).SelectMany(found => found)]) { FiringAlerts = firing };
 
         async Task<IEnumerable<Finding>> ReadWorkAsync(ClusterView known)
         {
-            var jobs = await Check("work", async () =>
+            var jobs = await RunCheckAsync("work", async () =>
             {
                 var model = await view.Jobs.FreshAsync(stop);
                 if (model.StaleSince is { } since) throw new SchedulerUnavailableException($"The job list is outdated since {Instants.Text(since)}");
                 var all = allJobs.Cached;
-                var found = JobChecks.Of(model.Jobs, view.Warner.BlockersOf(known.Members), job => all.Find(job) is not null);
-                return JobChecks.WithPassed([.. ClusterChecks.Awaited(model.AwaitedNodes), .. found]);
+                var found = JobChecks.CheckJobs(model.Jobs, view.Warner.CreateBlockers(known.Members), job => all.Find(job) is not null);
+                return JobChecks.WithPassed([.. ClusterChecks.CheckAwaitedNodes(model.AwaitedNodes), .. found]);
             });
-            var stalls = ClusterChecks.Stalls(known).ToList();
-            return [.. ClusterChecks.Pauses(known), .. stalls, .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok })];
+            var stalls = ClusterChecks.CheckStalls(known).ToList();
+            return [.. ClusterChecks.CheckPauses(known), .. stalls, .. jobs.Where(one => stalls.Count == 0 || one is not { Check: "work", Severity: Severity.Ok })];
         }
 
         async Task<IEnumerable<Finding>> ReadAlertsAsync() =>
-            JobChecks.Alerts(firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
+            JobChecks.CheckAlerts(firing = (await alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", 0), stop)).OpenCount);
 
-        async Task<IEnumerable<Finding>> ReadChannelsAsync() => caller.May(Right.SeeAll) ? JobChecks.Channels(await channels.ReadAsync(stop)) : [];
+        async Task<IEnumerable<Finding>> ReadChannelsAsync() => caller.HasRight(Right.SeeAll) ? JobChecks.CheckChannels(await channels.ReadAsync(stop)) : [];
 
-        async Task<IEnumerable<Finding>> Check(string name, Func<Task<IEnumerable<Finding>>> read)
+        async Task<IEnumerable<Finding>> RunCheckAsync(string name, Func<Task<IEnumerable<Finding>>> read)
         {
             try
             {
@@ -79,7 +79,7 @@ public sealed class HealthReader(
             }
             catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
             {
-                var finding = ClusterChecks.Unanswered(name, e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message);
+                var finding = ClusterChecks.NoResponse(name, e is OperationCanceledException ? $"No response within {timeout.TotalSeconds} s" : e.Message);
                 return [name is "alerts" or "channels" ? finding with { Severity = Severity.Warning } : finding];
             }
         }
@@ -88,14 +88,14 @@ public sealed class HealthReader(
     private IEnumerable<Finding> ProbeWork(ClusterView cluster)
     {
         if (cluster.Stalls is null) return [];
-        var stopped = allJobs.Cached.Jobs.Where(job => job.Problem is not null).Select(job => JobFindings.Of(job, null)?.Finding).OfType<Finding>();
-        return JobChecks.WithPassed([.. ClusterChecks.Stalls(cluster), .. JobFindings.Limit(stopped.Select(one => one with { Check = "work" }))], checks: 1);
+        var stopped = allJobs.Cached.Jobs.Where(job => job.Problem is not null).Select(job => JobFindings.Evaluate(job, null)?.Finding).OfType<Finding>();
+        return JobChecks.WithPassed([.. ClusterChecks.CheckStalls(cluster), .. JobFindings.LimitPerCode(stopped.Select(one => one with { Check = "work" }))], checks: 1);
     }
 
     // This read is the only check that touches the store, so it is how an idle cluster notices an outage.
     private async Task<IEnumerable<Finding>> ReadStoreAsync(TimeSpan timeout, CancellationToken cancel)
     {
-        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store ? [ClusterChecks.Store(store)] : [];
+        List<Finding> found = services.GetService<StoreHealth>()?.Latest is { } store ? [ClusterChecks.CheckStoreHealth(store)] : [];
         if (services.GetService<FormatGate>() is not { } gate) return found;
         try
         {

@@ -7,7 +7,7 @@ namespace Dcron.Application.Health;
 public static class HealthResponses
 {
     // Only these checks affect readiness. Other problems are repaired through the API, so it must stay in the load balancer.
-    private static readonly string[] DecideReadiness = ["cluster", "scheduler", "journal", "cron"];
+    private static readonly string[] ReadinessChecks = ["cluster", "scheduler", "journal", "cron"];
 
     public static FindingsResponse ToResponse(this HealthReport report) => new(
         report.Verdict, Release.Version, report.Severity == Severity.Critical ? ToResponse(report.Problems[0]) : null, [.. report.Findings.Select(ToResponse)]);
@@ -25,17 +25,17 @@ public static class HealthResponses
     private static HealthCheckItem ToCheck(List<Finding> findings, bool hasDetails)
     {
         var worst = findings.MaxBy(finding => finding.Severity)!;
-        var detail = !hasDetails ? "" : worst is { Check: "work", IsProblem: true } ? SummaryOf(findings) : worst.Cause;
+        var detail = !hasDetails ? "" : worst is { Check: "work", IsProblem: true } ? SummarizeWork(findings) : worst.Cause;
         var isCritical = worst.Severity == Severity.Critical;
-        return DecideReadiness.Contains(worst.Check) || (worst.Code == "no-response" && isCritical)
+        return ReadinessChecks.Contains(worst.Check) || (worst.Code == "no-response" && isCritical)
             ? new HealthCheckItem(isCritical ? "failed" : "ok", detail, Critical: false)
             : new HealthCheckItem(worst.IsProblem ? "warning" : "ok", detail, isCritical);
     }
 
     // Names no jobs, because the caller may be label-restricted.
-    private static string SummaryOf(List<Finding> work) => work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
+    private static string SummarizeWork(List<Finding> work) => work.Where(one => one.Node is not null).Select(one => $"{one.Node} ({one.Code})").ToList() switch
     {
         [] => $"Jobs are not running: {string.Join(", ", work.Where(one => one.Job is not null).Select(one => one.Code).Distinct())}",
-        var stalls => $"Stalled: {NameList.Some(stalls)}",
+        var stalls => $"Stalled: {NameList.Summarize(stalls)}",
     };
 }

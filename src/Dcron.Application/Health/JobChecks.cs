@@ -15,12 +15,12 @@ internal static class JobChecks
         Finding.Ok("parents", "all upstream jobs exist"),
     ];
 
-    public static IEnumerable<Finding> Of(IReadOnlyList<JobView> jobs, JobBlockers blockers, Func<JobId, bool> exists)
+    public static IEnumerable<Finding> CheckJobs(IReadOnlyList<JobView> jobs, JobBlockers blockers, Func<JobId, bool> exists)
     {
-        var failing = JobsHealth.Of(jobs, blockers).Failing.Select(job => job.Finding);
+        var failing = JobsHealth.Evaluate(jobs, blockers).Failing.Select(job => job.Finding);
         // A missing upstream job does not block a job that is paused, or that runs after any one of several jobs.
         var lost = from job in jobs
-                   let missing = LostParents.Of(job.Definition, exists)
+                   let missing = MissingParentRules.Find(job.Definition, exists)
                    where !missing.IsEmpty && blockers.Find(job)?.Reason != MissReason.UpstreamMissing
                    select Advice(job, "parents", MissReason.UpstreamMissing.Code(), $"upstream job not found: {string.Join(", ", missing)}") with
                    {
@@ -31,19 +31,19 @@ internal static class JobChecks
                         where job.Definition.Crontab is null
                         from warning in ScheduleWarnings(job).Take(1)
                         select Advice(job, "schedules", "schedule-suspect", warning);
-        return JobFindings.Limit(failing.Concat(lost).Concat(schedules));
+        return JobFindings.LimitPerCode(failing.Concat(lost).Concat(schedules));
     }
 
     /// <summary>Adds an OK finding for each job check that found no problem.</summary>
     public static IEnumerable<Finding> WithPassed(List<Finding> found, int checks = int.MaxValue) =>
         found.Concat(Passed.Take(checks).Where(passed => !found.Exists(one => one.Check == passed.Check)));
 
-    public static IEnumerable<Finding> Alerts(int firing) =>
+    public static IEnumerable<Finding> CheckAlerts(int firing) =>
         firing == 0 ? [] : [new Finding("alerts", "alerts-firing", Severity.Warning, $"{firing} firing", "Run 'dcron alert status' to list them.")];
 
-    public static IEnumerable<Finding> Channels(IReadOnlyList<ChannelInfo> channels)
+    public static IEnumerable<Finding> CheckChannels(IReadOnlyList<ChannelInfo> channels)
     {
-        var findings = channels.Where(channel => channel.Status != ChannelStatus.Ok).Select(ProblemOf).ToList();
+        var findings = channels.Where(channel => channel.Status != ChannelStatus.Ok).Select(ToFinding).ToList();
         var count = channels.Count(channel => channel.Type != "letter");
         if (count == 0)
         {
@@ -55,7 +55,7 @@ internal static class JobChecks
         return findings.Count > 0 ? findings : [Finding.Ok("channels", count == 1 ? "1 notification channel" : $"{count} notification channels")];
     }
 
-    private static Finding ProblemOf(ChannelInfo channel) => (channel.Status == ChannelStatus.Failing
+    private static Finding ToFinding(ChannelInfo channel) => (channel.Status == ChannelStatus.Failing
         ? new Finding(
             "channels", "channel-failing", Severity.Warning, $"{channel.Name} is failing, because {channel.Problem}",
             $"Correct the channel or its receiver, and run 'dcron alert channel test {channel.Name}'.")
@@ -65,8 +65,8 @@ internal static class JobChecks
     };
 
     private static IEnumerable<string> ScheduleWarnings(JobView job) =>
-        JobWarnings.OfSchedule(job.Definition.Schedule).Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
+        JobWarnings.ForSchedule(job.Definition.Schedule).Concat(OneOffs.Warnings(job.Definition.Schedule, job, job.UpdatedAt));
 
     private static Finding Advice(JobView job, string check, string code, string cause) =>
-        new Finding(check, code, Severity.Advice, cause, "").OfJob(job.Definition.Name);
+        new Finding(check, code, Severity.Advice, cause, "").ForJob(job.Definition.Name);
 }

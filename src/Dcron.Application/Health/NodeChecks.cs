@@ -14,7 +14,7 @@ internal static class NodeChecks
 
     /// <summary>Checks the crontabs of the responding node.</summary>
     /// <param name="hidesCause">Set for label-restricted callers, because crontab problems name every team's files.</param>
-    public static IEnumerable<Finding> OfCron(NodeCrontabs crontabs, bool hidesCause)
+    public static IEnumerable<Finding> CheckCrontabs(NodeCrontabs crontabs, bool hidesCause)
     {
         if (crontabs.WhyNoLineRuns is { } why)
             return [new("cron", "no-valid-line", Severity.Critical, $"The crontab has no valid line{(hidesCause ? "" : $": {why}")}", "Correct the file.")];
@@ -32,44 +32,44 @@ internal static class NodeChecks
         return [new("cron", "file-skipped", Severity.Advice, skipped, "To run a file, use only letters, digits, '_' and '-' in its name.")];
     }
 
-    public static bool IsAway(NodeView node) => node.Status is "unreachable" or "down";
+    public static bool IsUnreachableOrDown(NodeView node) => node.Status is "unreachable" or "down";
 
     /// <param name="list">The membership table. Null if the cluster has none, or no scheduler responds.</param>
-    public static IEnumerable<Finding> Of(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
+    public static IEnumerable<Finding> CheckNodes(ImmutableArray<NodeView> all, MemberList? list, DateTimeOffset now)
     {
         List<NodeView> nodes = [.. all];
-        var members = Members(nodes) ?? Downed(nodes, list, now) ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
-        return [members, Clocks(nodes), Versions(nodes), .. Reported(nodes), .. Advice(nodes)];
+        var members = CheckMembers(nodes) ?? CheckDowned(nodes, list, now) ?? Finding.Ok("nodes", $"{nodes.Count} of {nodes.Count} reachable");
+        return [members, CheckClocks(nodes), CheckVersions(nodes), .. CheckReportedProblems(nodes), .. GetAdvice(nodes)];
     }
 
-    private static Finding? Members(List<NodeView> nodes)
+    private static Finding? CheckMembers(List<NodeView> nodes)
     {
-        if (nodes.FindAll(IsAway) is { Count: > 0 } away)
+        if (nodes.FindAll(IsUnreachableOrDown) is { Count: > 0 } away)
             return Warning("nodes", "node-unreachable", away, names => $"{names} cannot be reached", "Restart them, or check the network between the nodes.");
         return nodes.Exists(IsExecutor) ? null : ClusterFindings.NoExecutor;
     }
 
     // A failed node disappears from the members once it is downed, so only the membership table shows that it is missing.
-    private static Finding? Downed(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
+    private static Finding? CheckDowned(List<NodeView> nodes, MemberList? list, DateTimeOffset now)
     {
         var changes = (list?.Changes ?? []).SelectMany(change => change.Nodes, (change, node) => (node.Name, Change: change));
         List<string> missing =
         [
             .. from ofNode in changes.GroupBy(one => one.Name, one => one.Change)
                let last = ofNode.Last()
-               where last is { Kind: ListChangeKind.TakenOut, Why: ListChange.Crashed or ListChange.LostContact }
+               where last is { Kind: ListChangeKind.TakenOut, Why: ListChange.CrashedReason or ListChange.LostContactReason }
                where now - last.At < TimeSpan.FromHours(DownedWarningHours) && !nodes.Exists(node => node.Name == ofNode.Key)
                select ofNode.Key,
         ];
         return missing.Count == 0 ? null : new Finding(
-            "nodes", "node-downed", Severity.Warning, $"downed after a failure and still missing: {NameList.Some(missing)}",
+            "nodes", "node-downed", Severity.Warning, $"downed after a failure and still missing: {NameList.Summarize(missing)}",
             $"Run 'dcron cluster status' for the cause, then restart dcrond there. Otherwise, this warning expires after {DownedWarningHours} hours.")
-            .OfNodes(missing);
+            .ForNodes(missing);
     }
 
-    private static Finding Clocks(List<NodeView> nodes)
+    private static Finding CheckClocks(List<NodeView> nodes)
     {
-        if (nodes.FindAll(node => node.ClockOffset?.Duration() > NodeView.WorstClock) is { Count: > 0 } wrong)
+        if (nodes.FindAll(node => node.ClockOffset?.Duration() > NodeView.MaxClockOffset) is { Count: > 0 } wrong)
         {
             var each = string.Join("; ", wrong.Select(node => $"{node.Name} is off by {(long)node.ClockOffset!.Value.TotalMilliseconds}ms"));
             return Warning("clocks", "clock-skew", wrong, _ => each, "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
@@ -82,19 +82,19 @@ internal static class NodeChecks
             : Finding.Ok("clocks", "all executor clocks agree within half a second");
     }
 
-    private static Finding Versions(List<NodeView> nodes)
+    private static Finding CheckVersions(List<NodeView> nodes)
     {
         var versions = nodes.Where(node => node.Version is not null).GroupBy(node => node.Version!).OrderBy(same => same.Key, StringComparer.Ordinal).ToList();
         if (versions.Count <= 1) return Finding.Ok("versions", $"{versions.FirstOrDefault()?.Key ?? Release.Version} on all nodes");
-        var each = string.Join("; ", versions.Select(same => $"{same.Key} on {NameList.Some(NamesOf(same))}"));
+        var each = string.Join("; ", versions.Select(same => $"{same.Key} on {NameList.Summarize(NamesOf(same))}"));
         return new("versions", "versions-differ", Severity.Warning, each, "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.");
     }
 
     // Reports every problem key, including unknown ones from a later release.
-    private static IEnumerable<Finding> Reported(List<NodeView> nodes) =>
-        nodes.SelectMany(node => node.Problems.Keys).Distinct().SelectMany(check => Reported(check, nodes.FindAll(node => node.Problems.ContainsKey(check))));
+    private static IEnumerable<Finding> CheckReportedProblems(List<NodeView> nodes) =>
+        nodes.SelectMany(node => node.Problems.Keys).Distinct().SelectMany(check => DescribeReportedProblem(check, nodes.FindAll(node => node.Problems.ContainsKey(check))));
 
-    private static IEnumerable<Finding> Reported(string check, List<NodeView> affected)
+    private static IEnumerable<Finding> DescribeReportedProblem(string check, List<NodeView> affected)
     {
         // Each machine has its own files, so one example is not enough.
         if (check is "crontabs" or NodeProblems.Security)
@@ -102,7 +102,7 @@ internal static class NodeChecks
             // A node with a security problem still runs work, so this is only advice.
             var severity = check == NodeProblems.Security ? Severity.Advice : Severity.Warning;
             return from same in NodeProblems.ByProblem(affected.Select(node => (node.Name, (string?)node.Problems[check])))
-                   select new Finding(check, $"{check}-problem", severity, $"on {NameList.Some([.. same])}: {same.Key}", "").OfNodes([.. same]);
+                   select new Finding(check, $"{check}-problem", severity, $"on {NameList.Summarize([.. same])}: {same.Key}", "").ForNodes([.. same]);
         }
 
         if (check == NodeProblems.NameClash)
@@ -122,7 +122,7 @@ internal static class NodeChecks
         return [Warning(check, $"{check}-problem", affected, names => $"{summary} on {names}", remedy)];
     }
 
-    private static IEnumerable<Finding> Advice(List<NodeView> nodes)
+    private static IEnumerable<Finding> GetAdvice(List<NodeView> nodes)
     {
         if (nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open)
         {
@@ -140,7 +140,7 @@ internal static class NodeChecks
     }
 
     private static Finding Warning(string check, string code, List<NodeView> nodes, Func<string, string> cause, string remedy) =>
-        new Finding(check, code, Severity.Warning, cause(NameList.Some(NamesOf(nodes))), remedy).OfNodes(NamesOf(nodes));
+        new Finding(check, code, Severity.Warning, cause(NameList.Summarize(NamesOf(nodes))), remedy).ForNodes(NamesOf(nodes));
 
     private static bool IsExecutor(NodeView node) => node.Roles.Contains(NodeRoles.Executor);
 

@@ -7,15 +7,15 @@ namespace Dcron.Application.Health;
 /// <summary>Reports why a node runs only its per-node crontab lines, as findings and as an outage. Thread-safe.</summary>
 public sealed class StandaloneStatus(string node) : IOutageProbe
 {
-    private const string Retries = "Plain crontab lines keep running, and the node retries at least once a minute.";
+    private const string RetryNotice = "Plain crontab lines keep running, and the node retries at least once a minute.";
 
     private volatile Failure latest = new(NodeExitCode.Internal, "");
 
     /// <summary>Always true, because no other node knows the cause.</summary>
-    public bool IsSpokesman => true;
+    public bool IsNotifyingNode => true;
 
     /// <param name="code">The exit code that a node without crontabs would have used.</param>
-    public void Set(NodeExitCode code, string cause) => latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
+    public void SetFailure(NodeExitCode code, string cause) => latest = new(code, NodeProblems.Shorten(Redaction.HideInText(cause)));
 
     /// <param name="hasDetails">False for an unauthenticated caller, who learns only the kind of failure.</param>
     public HealthReport Report(bool hasDetails)
@@ -28,15 +28,15 @@ public sealed class StandaloneStatus(string node) : IOutageProbe
             _ => ("not-joined", "cannot join its cluster"),
         };
         var remedy = hasDetails
-            ? $"Fix the cause, and restart the node if you change the address of a port or store. {Retries}"
-            : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {Retries}";
+            ? $"Fix the cause, and restart the node if you change the address of a port or store. {RetryNotice}"
+            : $"Read the cause in the node's log (journalctl -u dcrond), because it cannot verify your credentials now. {RetryNotice}";
         var root = new Finding("scheduler", name, Severity.Critical, hasDetails ? Describe(cause) : $"This node {summary}, so it runs no cluster jobs", remedy);
-        if (hasDetails) root = root.OfNodes(node);
+        if (hasDetails) root = root.ForNodes(node);
         var effect = root with { Code = "not-joined", Cause = "This node has not joined its cluster", Remedy = "" };
         return new HealthReport(code == NodeExitCode.Store ? [root with { Check = "store" }, effect] : [root]);
     }
 
-    public Task<Outage> LookAsync(CancellationToken cancel)
+    public Task<Outage> CheckAsync(CancellationToken cancel)
     {
         var (code, cause) = latest;
         return Task.FromResult(new Outage(Describe(cause), code == NodeExitCode.Store ? Describe(cause) : null, null) { IsConfirmed = true });

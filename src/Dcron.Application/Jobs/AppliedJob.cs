@@ -5,7 +5,7 @@ namespace Dcron.Application.Jobs;
 
 /// <summary>The result for one document of a bulk apply, or for one job that was pruned.</summary>
 /// <param name="Item">The 1-based position in the request, or null for a pruned job.</param>
-/// <param name="Result">One of <see cref="Words"/>.</param>
+/// <param name="Result">One of <see cref="ResultNames"/>.</param>
 /// <param name="Problems">Why the document was rejected. Empty if it was applied.</param>
 public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyList<Problem> Problems, IReadOnlyList<string> Unreached)
 {
@@ -15,15 +15,15 @@ public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyL
     /// <summary>The calendar's name, or null if the document is a job.</summary>
     public string? Calendar { get; init; }
 
-    public static readonly string[] Words = ["created", "changed", "unchanged", "deleted", "refused"];
+    public static readonly string[] ResultNames = ["created", "changed", "unchanged", "deleted", "refused"];
 
-    public static AppliedJob Taken(int? item, JobId job, JobChange change, IReadOnlyList<string>? unreached = null) => new(item, job.Value, Word(change), [], unreached ?? []);
+    public static AppliedJob Applied(int? item, JobId job, JobChange change, IReadOnlyList<string>? unreached = null) => new(item, job.Value, ToResultName(change), [], unreached ?? []);
 
-    public static AppliedJob Taken(int item, CalendarId calendar, JobChange change, IReadOnlyList<string> unreached) => new(item, "", Word(change), [], unreached) { Calendar = calendar.Value };
+    public static AppliedJob Applied(int item, CalendarId calendar, JobChange change, IReadOnlyList<string> unreached) => new(item, "", ToResultName(change), [], unreached) { Calendar = calendar.Value };
 
     public static AppliedJob Refused(int? item, string job, params IReadOnlyList<Problem> problems) => new(item, job, "refused", problems, []);
 
-    private static string Word(JobChange change) => change switch
+    private static string ToResultName(JobChange change) => change switch
     {
         JobChange.Created => "created",
         JobChange.Updated => "changed",

@@ -15,7 +15,7 @@ public sealed class BackfillService(GuardedClient client)
     public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
     {
         var definition = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition;
-        if (WatchedJobs.WhyNoRerun(definition) is { } why) throw RefusalException.Of(new JobReply.Refused(why));
+        if (WatchedJobs.WhyNoRerun(definition) is { } why) throw RefusalException.FromReply(new JobReply.Refused(why));
         var schedule = definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
         {
@@ -68,6 +68,6 @@ public sealed class BackfillService(GuardedClient client)
             throw new RefusalException(ProblemKind.Refused, $"Job '{command.Job}' has no missing due times from {command.From:u} to {command.To:u}: {why}.");
         }
 
-        if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.Of(reply);
+        if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.FromReply(reply);
     }
 }

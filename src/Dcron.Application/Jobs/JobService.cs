@@ -13,7 +13,7 @@ namespace Dcron.Application.Jobs;
 /// <summary>Job operations that need more than a single <see cref="GuardedClient"/> command.</summary>
 public sealed class JobService(GuardedClient client, CallerContext access)
 {
-    private const int ResetsAtOnce = 100;
+    private const int MaxParallelResets = 100;
 
     /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
@@ -34,7 +34,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public ChangeRun RunAll(IReadOnlyList<JobId> jobs, string by)
     {
         var suffix = RunSuffix.Manual();
-        return ChangeRun.Of(jobs, job => job.Value, job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None));
+        return ChangeRun.Start(jobs, job => job.Value, job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None));
     }
 
     /// <summary>Resets the jobs that a wrong clock has moved far ahead, and returns them.</summary>
@@ -42,7 +42,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         List<JobId> reset = [];
         var affected = jobs.Where(job => job.Problem?.Reason == MissReason.ClockSetBack || ClockResets.IsAhead(job.Cursor, access.Now));
-        foreach (var some in affected.Select(job => job.Definition.Name).Chunk(ResetsAtOnce))
+        foreach (var some in affected.Select(job => job.Definition.Name).Chunk(MaxParallelResets))
         {
             var replies = await Task.WhenAll(some.Select(job => client.SendAsync(new JobCommand.ResetClock(job), cancel)));
             reset.AddRange(some.Where((_, index) => replies[index] is JobReply.Accepted { Change: JobChange.Updated }));
@@ -54,7 +54,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public Task<JobReply> KillAsync(ExecutionId execution, OperatorNote note, CancellationToken cancel)
     {
         var signed = access.Sign(note);
-        return client.SendAsync(JobCommand.Kill.Asked(execution, signed.By, signed.Reason), cancel);
+        return client.SendAsync(JobCommand.Kill.FromRequest(execution, signed.By, signed.Reason), cancel);
     }
 
     /// <summary>Restores a deleted job with its pause and its revisions. Idempotent.</summary>
@@ -63,8 +63,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     {
         if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
         {
-            var back = await client.FindToChangeAsync(job, "job.restore", cancel);
-            return back is null ? new JobReply.NotFound(job) : new JobReply.Accepted(JobChange.None, back.Revision, []);
+            var restored = await client.FindToChangeAsync(job, "job.restore", cancel);
+            return restored is null ? new JobReply.NotFound(job) : new JobReply.Accepted(JobChange.None, restored.Revision, []);
         }
 
         using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
@@ -79,7 +79,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs)
     {
         var together = AsOneChange();
-        return ChangeRun.Of(jobs, job => job.Value, async job => await together.RestoreAsync(job, CancellationToken.None) switch
+        return ChangeRun.Start(jobs, job => job.Value, async job => await together.RestoreAsync(job, CancellationToken.None) switch
         {
             JobReply.NotFound => new JobReply.Refused("the deleted job is no longer retained"),
             JobReply.Changed => new JobReply.Refused("another job with this name now exists"),
@@ -88,7 +88,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     }
 
     /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
-    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Of(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
+    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Start(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
 
     /// <summary>Returns the definition that importing the line would store. It adds the caller's labels, which a label-restricted caller needs to save a job.</summary>
     public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
@@ -107,7 +107,7 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         if (existing is not null && !job.Equals(existing.Definition)
             && !JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems))
             return new JobReply.Refused(string.Join("; ", problems));
-        var expected = existing is null ? JobVersion.Absent : JobVersion.Of(existing);
+        var expected = existing is null ? JobVersion.Absent : JobVersion.FromView(existing);
         return await client.SendAsync(new JobCommand.Put(job) { Expected = expected }, CancellationToken.None);
     }
 }

@@ -27,56 +27,56 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     /// <summary>The member that marks a document as a calendar.</summary>
     public const string CalendarMember = "calendar";
 
-    private const int AtATime = 64;
+    private const int MaxParallelDeletes = 64;
     private const int PageSize = 1000;
-    private const int MaxLooks = 3;
+    private const int MaxAttempts = 3;
 
     /// <summary>The limit across all documents, because errors are kept for the response. A body with more does not contain jobs.</summary>
     private const int MaxProblems = 10_000;
 
-    private static readonly TimeSpan WithoutScheduler = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan SchedulerWaitTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly GuardedClient client = dryRun ? guarded.DryRun() : guarded;
 
     // In request order. Each is filled in when its reply arrives.
     private readonly List<Slot> slots = [];
-    private readonly Dictionary<JobId, int> itemOf = [];
-    private IReadOnlyList<AppliedJob> deleted = [];
-    private IReadOnlyList<JobView> gone = [];
-    private int problemsKept;
+    private readonly Dictionary<JobId, int> itemByJob = [];
+    private IReadOnlyList<AppliedJob> pruneResults = [];
+    private IReadOnlyList<JobView> prunedJobs = [];
+    private int problemCount;
 
-    public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(deleted);
+    public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(pruneResults);
 
     /// <exception cref="RefusalException">The body could not be read completely. Earlier documents remain applied.</exception>
-    public async Task TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
+    public async Task ApplyAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
     {
-        var waves = new BulkRunner();
+        var runner = new BulkRunner();
         try
         {
             await using var reader = documents.GetAsyncEnumerator(cancel);
-            while (await NextAsync(reader, waves))
+            while (await NextAsync(reader, runner))
             {
                 var document = reader.Current;
-                if (JsonText.MemberOf(document, CalendarMember) is { } calendar)
+                if (JsonText.FindMember(document, CalendarMember) is { } calendar)
                 {
                     // Save the calendar before continuing, because later jobs may refer to it.
-                    waves.Send();
-                    await TakeCalendarAsync(calendar, cancel);
+                    runner.Flush();
+                    await ApplyCalendarAsync(calendar, cancel);
                     continue;
                 }
 
-                if (Take(document, cancel) is { } put) await waves.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
-                if (Volatile.Read(ref problemsKept) >= MaxProblems) throw TooManyProblems();
+                if (PrepareJob(document, cancel) is { } put) await runner.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
+                if (Volatile.Read(ref problemCount) >= MaxProblems) throw TooManyProblems();
             }
         }
         catch (RefusalException unreadable) when (!unreadable.IsDenial)
         {
-            await waves.FinishAsync();
-            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {Fate()}") { Fields = unreadable.Fields };
+            await runner.FinishAsync();
+            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {DescribePartialResult()}") { Fields = unreadable.Fields };
         }
 
-        await waves.FinishAsync();
+        await runner.FinishAsync();
         if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The request body contains no job documents. Nothing was changed.");
     }
 
@@ -88,31 +88,31 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         for (JobId? after = null; ;)
         {
             var from = after;
-            var page = await PatientAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
-            old.AddRange(page.Items.Where(j => j.Definition.Crontab is null && owner!.Value.IsOn(j.Definition) && !itemOf.ContainsKey(j.Definition.Name)));
+            var page = await RetryWhileUnavailableAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
+            old.AddRange(page.Items.Where(j => j.Definition.Crontab is null && owner!.Value.IsSetOn(j.Definition) && !itemByJob.ContainsKey(j.Definition.Name)));
             if (page.Next is null || page.Items.IsEmpty) break;
             after = page.Items[^1].Definition.Name;
         }
 
-        var told = new AppliedJob[old.Count];
-        await BulkRunner.RunAsync(old.Count, AtATime, async i => told[i] = await DeleteAsync(old[i], cancel));
-        (deleted, gone) = (told, old);
+        var results = new AppliedJob[old.Count];
+        await BulkRunner.RunAsync(old.Count, MaxParallelDeletes, async i => results[i] = await DeleteAsync(old[i], cancel));
+        (pruneResults, prunedJobs) = (results, old);
     }
 
     /// <summary>Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream jobs.</summary>
-    public async Task WarnAsync(JobWarner warner, CancellationToken cancel)
+    public async Task AddWarningsAsync(JobWarner warner, CancellationToken cancel)
     {
-        var left = gone.Select(j => j.Definition.Name).ToHashSet();
-        var warn = await warner.ReadAsync(cancel, job => left.Contains(job) ? false : IsPut(job) ? true : null);
+        var pruned = prunedJobs.Select(j => j.Definition.Name).ToHashSet();
+        var warn = await warner.CreateTargetCheckAsync(cancel, job => pruned.Contains(job) ? false : WasSaved(job) ? true : null);
         foreach (var slot in slots)
-            if (slot is { Result: { Problems.Count: 0 } put, Asks: var (target, schedule, ofWork) })
+            if (slot is { Result: { Problems.Count: 0 } put, WarningInputs: var (target, schedule, ofWork) })
                 slot.Result = put with { Warnings = [.. warn(target, schedule), .. warner.WarnIfPassed(JobId.Of(put.Job), schedule), .. ofWork] };
-        deleted = [.. deleted.Zip(gone, (result, job) => LostParents.WarnOfDeletion(job.Definition.Name, [.. job.Followers.Where(f => !left.Contains(f))]) is { } warning
+        pruneResults = [.. pruneResults.Zip(prunedJobs, (result, job) => MissingParentRules.GetDeletionWarning(job.Definition.Name, [.. job.Dependents.Where(f => !pruned.Contains(f))]) is { } warning
             ? result with { Warnings = [warning] }
             : result)];
     }
 
-    private bool IsPut(JobId job) => itemOf.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
+    private bool WasSaved(JobId job) => itemByJob.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
 
     private RefusalException TooManyProblems()
     {
@@ -122,7 +122,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         return new RefusalException(ProblemKind.InvalidDocument, message) { Fields = first.Problems };
     }
 
-    private string Fate()
+    private string DescribePartialResult()
     {
         if (dryRun) return "";
         var refused = slots.Count(s => s.Result!.Problems.Count > 0);
@@ -131,20 +131,20 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     }
 
     // Flush while waiting for input, so that received documents do not wait for a slow client.
-    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner waves)
+    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner runner)
     {
         var next = reader.MoveNextAsync();
-        if (!next.IsCompleted) waves.Send();
+        if (!next.IsCompleted) runner.Flush();
         return next;
     }
 
     // Returns the action that saves the job, or null if the document is rejected.
-    private Func<Task>? Take(JsonElement document, CancellationToken cancel)
+    private Func<Task>? PrepareJob(JsonElement document, CancellationToken cancel)
     {
         var (item, slot) = (slots.Count + 1, new Slot());
         slots.Add(slot);
-        slot.Result = Read(document, item, out var definition, out var pause);
-        if (definition is not null) slot.Asks = (definition.Demand, definition.Schedule, SecretReferences.Warnings(definition.Work));
+        slot.Result = ReadJobDocument(document, item, out var definition, out var pause);
+        if (definition is not null) slot.WarningInputs = (definition.EffectiveTarget, definition.Schedule, SecretReferences.GetWarnings(definition.Work));
         return slot.Result is null ? FillAsync : null;
 
         async Task FillAsync()
@@ -153,93 +153,93 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
             {
                 slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
             }
-            catch (RefusalException denied) when (!denied.SignedOut)
+            catch (RefusalException denied) when (!denied.IsUnauthenticated)
             {
-                slot.Result = Refuse(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
+                slot.Result = Reject(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
             }
         }
     }
 
-    private async Task TakeCalendarAsync(JsonElement document, CancellationToken cancel)
+    private async Task ApplyCalendarAsync(JsonElement document, CancellationToken cancel)
     {
         var (item, slot) = (slots.Count + 1, new Slot());
         slots.Add(slot);
         slot.Result = CalendarDocument.TryRead(document, null, out var calendar, out var problems)
             ? await PutAsync(item, calendar, cancel)
-            : Refuse(item, "", [.. problems]);
+            : Reject(item, "", [.. problems]);
     }
 
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
     {
         // Any caller's export may include calendars, so it can be applied again as long as they are unchanged.
-        if (!caller.May(Right.EditAll))
+        if (!caller.HasRight(Right.EditAll))
         {
-            return calendar.Equals(await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel))
-                ? AppliedJob.Taken(item, calendar.Name, JobChange.None, [])
-                : Refuse(item, "", new Problem(CalendarMember, caller.WhyNot(Right.EditAll).TrimEnd('.')));
+            return calendar.Equals(await RetryWhileUnavailableAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel))
+                ? AppliedJob.Applied(item, calendar.Name, JobChange.None, [])
+                : Reject(item, "", new Problem(CalendarMember, caller.DescribeMissingRight(Right.EditAll).TrimEnd('.')));
         }
 
-        return await PatientAsync(() => client.SendAsync(new CalendarCommand.Put(calendar), cancel), cancel) switch
+        return await RetryWhileUnavailableAsync(() => client.SendAsync(new CalendarCommand.Put(calendar), cancel), cancel) switch
         {
-            CalendarReply.Accepted accepted => AppliedJob.Taken(item, calendar.Name, accepted.Change, accepted.Unreached),
-            CalendarReply.Refused refused => Refuse(item, "", new Problem(CalendarMember, refused.Reason)),
+            CalendarReply.Accepted accepted => AppliedJob.Applied(item, calendar.Name, accepted.Change, accepted.Unreached),
+            CalendarReply.Refused refused => Reject(item, "", new Problem(CalendarMember, refused.Reason)),
             var other => throw new InvalidOperationException($"Unexpected reply {other.GetType().Name} to this command."),
         };
     }
 
-    private AppliedJob? Read(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
+    private AppliedJob? ReadJobDocument(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
     {
         (definition, pause) = (null, null);
         if (document.ValueKind != JsonValueKind.Object)
-            return Refuse(item, "", new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object"));
-        var shown = JsonText.MemberOf(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Of(SafeText(name)) : "";
-        if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems)) return Refuse(item, shown, [.. problems]);
-        if (!itemOf.TryAdd(definition.Name, item)) return Refuse(item, shown, new Problem("name", $"duplicates the name of item {itemOf[definition.Name]}"));
+            return Reject(item, "", new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object"));
+        var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Shorten(GetStringOrEmpty(name)) : "";
+        if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems)) return Reject(item, shown, [.. problems]);
+        if (!itemByJob.TryAdd(definition.Name, item)) return Reject(item, shown, new Problem("name", $"duplicates the name of item {itemByJob[definition.Name]}"));
         if (owner is not { } label) return null;
         if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
-            return Refuse(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Of(other)}', but the request specifies owner '{label.Value}'"));
+            return Reject(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Shorten(other)}', but the request specifies owner '{label.Value}'"));
         definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
         return null;
     }
 
     // With an owner, the job is checked first and saved conditionally. It may change in between, even through this request after a lost reply.
-    private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int looks = 1)
+    private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int attempt = 1)
     {
         JobVersion? expected = null;
         if (owner is { } mine)
         {
-            var present = await PatientAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
+            var present = await RetryWhileUnavailableAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
             // The scheduler rejects a watched job itself, and names its file and line.
-            if (present is { Definition.Crontab: null } && !mine.IsOn(present.Definition))
+            if (present is { Definition.Crontab: null } && !mine.IsSetOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
-                return Refuse(item, definition.Name.Value, new Problem("name",
+                return Reject(item, definition.Name.Value, new Problem("name",
                     $"is already used by a job with {whose}; add the label {mine.Name}={mine.Value} to that job first, or use another name"));
             }
 
-            expected = present is null ? JobVersion.Absent : JobVersion.Of(present);
+            expected = present is null ? JobVersion.Absent : JobVersion.FromView(present);
         }
 
-        var reply = await PatientAsync(() => client.SendAsync(new JobCommand.Put(definition) { Expected = expected, Paused = pause }, cancel), cancel);
-        if (reply is JobReply.Changed && looks < MaxLooks) return await PutAsync(item, definition, pause, cancel, looks + 1);
+        var reply = await RetryWhileUnavailableAsync(() => client.SendAsync(new JobCommand.Put(definition) { Expected = expected, Paused = pause }, cancel), cancel);
+        if (reply is JobReply.Changed && attempt < MaxAttempts) return await PutAsync(item, definition, pause, cancel, attempt + 1);
         return reply is JobReply.Accepted accepted
-            ? AppliedJob.Taken(item, definition.Name, accepted.Change, accepted.Unreached)
-            : Refuse(item, definition.Name.Value, new Problem("", JobReplies.WhyNot(reply)!.TrimEnd('.')));
+            ? AppliedJob.Applied(item, definition.Name, accepted.Change, accepted.Unreached)
+            : Reject(item, definition.Name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.')));
     }
 
     private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;
-        var reply = await PatientAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.Of(job) }, cancel), cancel);
+        var reply = await RetryWhileUnavailableAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.FromView(job) }, cancel), cancel);
         return reply switch
         {
-            JobReply.Accepted accepted => AppliedJob.Taken(null, name, JobChange.Deleted, accepted.Unreached),
-            JobReply.NotFound => AppliedJob.Taken(null, name, JobChange.Deleted),
-            _ => Refuse(null, name.Value, new Problem("", JobReplies.WhyNot(reply)!.TrimEnd('.'))),
+            JobReply.Accepted accepted => AppliedJob.Applied(null, name, JobChange.Deleted, accepted.Unreached),
+            JobReply.NotFound => AppliedJob.Applied(null, name, JobChange.Deleted),
+            _ => Reject(null, name.Value, new Problem("", JobReplies.GetError(reply)!.TrimEnd('.'))),
         };
     }
 
-    private async Task<T> PatientAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
+    private async Task<T> RetryWhileUnavailableAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
     {
         for (var since = clock.GetTimestamp(); ;)
         {
@@ -247,16 +247,16 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
             {
                 return await ask();
             }
-            catch (SchedulerUnavailableException) when (clock.GetElapsedTime(since) < WithoutScheduler)
+            catch (SchedulerUnavailableException) when (clock.GetElapsedTime(since) < SchedulerWaitTimeout)
             {
-                await Task.Delay(TryAgainAfter, clock, cancel);
+                await Task.Delay(RetryDelay, clock, cancel);
             }
         }
     }
 
-    private AppliedJob Refuse(int? item, string job, params IReadOnlyList<Problem> problems)
+    private AppliedJob Reject(int? item, string job, params IReadOnlyList<Problem> problems)
     {
-        Interlocked.Add(ref problemsKept, problems.Count);
+        Interlocked.Add(ref problemCount, problems.Count);
         return AppliedJob.Refused(item, job, problems);
     }
 
@@ -265,10 +265,10 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         public AppliedJob? Result { get; set; }
 
         /// <summary>The only parts of the document that are kept, to compute warnings later.</summary>
-        public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? Asks { get; set; }
+        public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? WarningInputs { get; set; }
     }
 
-    private static string SafeText(JsonElement text)
+    private static string GetStringOrEmpty(JsonElement text)
     {
         try
         {

@@ -11,5 +11,5 @@ public static class RunSuffix
     public static string Backfill() => "b" + RandomNumberGenerator.GetHexString(8, lowercase: true);
 
     /// <summary>Hashed, because an idempotency key is arbitrary text, but an execution id allows only letters and digits.</summary>
-    public static string OfKey(string key) => "k" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..24];
+    public static string FromIdempotencyKey(string key) => "k" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..24];
 }

@@ -16,21 +16,21 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 
     /// <param name="Refusal">Why the job cannot be imported, or null if it can.</param>
     /// <param name="Notes">How the job would behave differently in Dcron.</param>
-    public sealed record Judged(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
+    public sealed record JobPreview(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
 
     /// <summary>Dry-runs the import of all of a server's jobs, parents first.</summary>
     /// <exception cref="RefusalException">The caller may not make this node fetch a URL, or there is no Dkron server at it.</exception>
-    public async Task<IReadOnlyList<Judged>> LookAsync(string address, CancellationToken cancel)
+    public async Task<IReadOnlyList<JobPreview>> PreviewAsync(string address, CancellationToken cancel)
     {
         var server = DkronServer.At(address) ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
         // The node itself sends the request, and no executor's allow-list applies to it.
-        if (access.Demand(Right.Edit, change) is { IsLimited: true } caller)
-            throw access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing} and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
-        var judged = new List<Judged>();
+        if (access.Demand(Right.Edit, change) is { IsLimitedToLabels: true } caller)
+            throw access.RecordDenial(change, $"'{caller.Name}' has the role {caller.RoleDescription} and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
+        var previews = new List<JobPreview>();
         foreach (var job in DkronOrder.ParentsFirst(await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)))
-            judged.Add(await JudgeAsync(job, cancel));
-        return judged;
+            previews.Add(await PreviewJobAsync(job, cancel));
+        return previews;
     }
 
     /// <summary>Imports sequentially, because a job is rejected until its parent exists.</summary>
@@ -38,11 +38,11 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
         var together = jobs.AsOneChange();
-        return ChangeRun.Of(found, job => job.Name, async job =>
+        return ChangeRun.Start(found, job => job.Name, async job =>
         {
             await together.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, CancellationToken.None);
             return new JobReply.Accepted(JobChange.Created, 0, []);
-        }, atATime: 1);
+        }, maxInFlight: 1);
     }
 
     /// <summary>Nothing is saved unless every job is valid and every parent exists in the backup or in the cluster.</summary>
@@ -61,19 +61,19 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 
         var ordered = DkronOrder.ParentsFirst(backup).ToList();
         var run = CopyAll(ordered, disabled: false);
-        await run.EndAsync(cancel);
+        await run.WaitForCompletionAsync(cancel);
         return [.. ordered.Select((job, i) => (job.Name, run.IsDone(i)))];
     }
 
-    private async Task<Judged> JudgeAsync(DkronJob job, CancellationToken cancel)
+    private async Task<JobPreview> PreviewJobAsync(DkronJob job, CancellationToken cancel)
     {
         try
         {
-            return new Judged(job, null, (await jobs.SaveAsync(job, dryRun: true, cancel)).Notes);
+            return new JobPreview(job, null, (await jobs.SaveAsync(job, dryRun: true, cancel)).Notes);
         }
-        catch (RefusalException refusal) when (!refusal.SignedOut)
+        catch (RefusalException refusal) when (!refusal.IsUnauthenticated)
         {
-            return new Judged(job, refusal.Message, []);
+            return new JobPreview(job, refusal.Message, []);
         }
     }
 

@@ -18,9 +18,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
 {
     private const string DisabledReason = "disabled through the Dkron API";
 
-    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(20);
 
-    public async Task<DkronJob?> FindAsync(string name, CancellationToken cancel) => await FindViewAsync(name, cancel) is { } view ? Show(view) : null;
+    public async Task<DkronJob?> FindAsync(string name, CancellationToken cancel) => await FindViewAsync(name, cancel) is { } view ? ToDkronJob(view) : null;
 
     public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Jobs;
 
@@ -34,16 +34,16 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         var translation = await TranslateAsync(sent, cancel);
         if (!dryRun && sent.ParentJob.Length > 0 && await FindViewAsync(sent.ParentJob, cancel) is null)
-            throw new DkronRefusal(DkronTranslation.NoParent, 404);
+            throw new DkronRefusal(DkronTranslation.ParentNotFoundMessage, 404);
 
         var name = translation.Definition.Name;
         var stored = await client.FindJobAsync(name, cancel);
-        var unreached = await (dryRun ? With(client.DryRun()) : this).PutAsync(translation.Definition, stored, sent.Disabled, cancel);
-        if (dryRun) return (DkronView.Plain(translation.Definition), [.. translation.Notes, .. DkronDifferences.Of(sent, translation.Definition)]);
-        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await LeaveParentAsync(stored, cancel);
+        var unreached = await (dryRun ? WithClient(client.DryRun()) : this).PutAsync(translation.Definition, stored, sent.Disabled, cancel);
+        if (dryRun) return (DkronView.FromDefinition(translation.Definition), [.. translation.Notes, .. DkronDifferences.Describe(sent, translation.Definition)]);
+        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await RemoveFromParentAsync(stored, cancel);
         var view = await client.FindJobAsync(name, cancel) ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
         var late = await RunIfLateAsync(sent, stored, view, cancel);
-        return (Show(view), [.. translation.Notes, .. late, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
+        return (ToDkronJob(view), [.. translation.Notes, .. late, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
     }
 
     /// <summary>Starts an <c>@after</c> job that was saved within its grace period.</summary>
@@ -51,33 +51,33 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     private async Task<ImmutableArray<string>> RunIfLateAsync(DkronJob sent, JobView? before, JobView saved, CancellationToken cancel)
     {
         var now = clock.GetUtcNow();
-        if (DkronAfter.Of(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
+        if (DkronAfter.FromJob(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
             return OneOffs.Warnings(saved.Definition.Schedule, saved, now);
 
         // Repeated and concurrent requests share the suffix, and so are one run.
-        var run = new JobCommand.Run(saved.Definition.Name, RunSuffix.OfKey(DkronAfter.Prefix + Instants.Text(after.At))) { By = "Dkron API" };
+        var run = new JobCommand.Run(saved.Definition.Name, RunSuffix.FromIdempotencyKey(DkronAfter.Prefix + Instants.Text(after.At))) { By = "Dkron API" };
         return await client.SendAsync(run, cancel) is JobReply.Refused refused ? [$"schedule: the late run was not started: {refused.Reason}"] : [];
 
         // A due time that passed while the job was disabled may have run in Dkron. Revision 1 means that a partly failed creation is being retried.
         bool IsSavedLate(DkronAfter schedule) =>
-            before is null || Show(before).Schedule != sent.Schedule || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
+            before is null || ToDkronJob(before).Schedule != sent.Schedule || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
     }
 
     /// <summary>Returns null if the job does not exist or has dependent jobs.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view) return null;
-        if (!view.Followers.IsEmpty) return null;
+        if (!view.Dependents.IsEmpty) return null;
         var reply = await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel);
         if (reply is JobReply.Refused refused && view.Definition.Crontab is not null) throw new DkronRefusal(refused.Reason, 409);
         if (reply is not JobReply.Accepted) return null;
         // Delete the history too, so that a new job with the same name does not inherit it.
-        await ForgetExecutionsAsync(view.Definition.Name, cancel);
-        await LeaveParentAsync(view, cancel);
-        return Show(view);
+        await TryDeleteHistoryAsync(view.Definition.Name, cancel);
+        await RemoveFromParentAsync(view, cancel);
+        return ToDkronJob(view);
     }
 
-    private async Task ForgetExecutionsAsync(JobId job, CancellationToken cancel)
+    private async Task TryDeleteHistoryAsync(JobId job, CancellationToken cancel)
     {
         try
         {
@@ -94,7 +94,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view) return null;
         if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel)) return null;
-        await ChangeAsync(view.Definition.Name, job => DkronExtraFields.Of(job).Uncounted().In(job), cancel);
+        await UpdateAsync(view.Definition.Name, job => DkronExtraFields.FromDefinition(job).WithoutCounters().StoreIn(job), cancel);
         return await FindAsync(name, cancel);
     }
 
@@ -116,9 +116,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     private static JobCommand.Resume Enable(JobId job) => new(job) { SkipsMissed = true };
 
     /// <summary>Starts a manual run. Returns null if the job does not exist.</summary>
-    /// <param name="patience">How long to wait for the run to finish.</param>
+    /// <param name="maxWait">How long to wait for the run to finish.</param>
     /// <exception cref="DkronRefusal">The job cannot run now.</exception>
-    public async Task<DkronJob?> RunAsync(string name, TimeSpan patience, CancellationToken cancel)
+    public async Task<DkronJob?> RunAsync(string name, TimeSpan maxWait, CancellationToken cancel)
     {
         if (await FindToChangeAsync(name, "job.run", cancel) is not { } view) return null;
         // Dkron ignores the overlap policy for manual runs.
@@ -128,19 +128,19 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
             $"Job '{command.Job}' may or may not have started, so retrying could run it twice. Check /v1/jobs/{command.Job}/executions first.");
         if (reply is JobReply.Refused refused) throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
         if (reply is not JobReply.RunAccepted run) return null;
-        await UntilEndedAsync(run.Execution, patience, cancel);
-        return Show(view);
+        await WaitForRunAsync(run.Execution, maxWait, cancel);
+        return ToDkronJob(view);
     }
 
-    private async Task UntilEndedAsync(ExecutionId run, TimeSpan patience, CancellationToken cancel)
+    private async Task WaitForRunAsync(ExecutionId run, TimeSpan maxWait, CancellationToken cancel)
     {
-        using var late = new CancellationTokenSource(patience, clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
+        using var timeout = new CancellationTokenSource(maxWait, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
             // A lookup may take seconds while a run that just finished is on its way to the history.
-            while (!late.IsCancellationRequested && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null)
-                await Task.Delay(LookAgainAfter, clock, either.Token);
+            while (!timeout.IsCancellationRequested && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null)
+                await Task.Delay(PollInterval, clock, either.Token);
         }
         catch (Exception e) when (e is SchedulerUnavailableException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
         {
@@ -148,7 +148,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         }
     }
 
-    public DkronJob Show(JobView view) => DkronView.Of(view, clock.GetUtcNow());
+    public DkronJob ToDkronJob(JobView view) => DkronView.FromJob(view, clock.GetUtcNow());
 
     public async Task<JobView?> FindViewAsync(string name, CancellationToken cancel) => JobId.TryOf(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
 
@@ -158,36 +158,36 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if ((stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabKey)) is { } source)
             throw new DkronRefusal($"Job validation failed: it is defined by {source}; edit that line instead.");
         var nodes = await client.ListNodesAsync(cancel);
-        return DkronTranslation.Of(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
+        return DkronTranslation.Translate(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
     }
 
-    internal DkronJobs AsOneChange() => With(client.AsOneChange());
+    internal DkronJobs AsOneChange() => WithClient(client.AsOneChange());
 
-    private DkronJobs With(GuardedClient other) => new(other, projection, clock);
+    private DkronJobs WithClient(GuardedClient other) => new(other, projection, clock);
 
     private async Task<JobView?> FindToChangeAsync(string name, string action, CancellationToken cancel) =>
         JobId.TryOf(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
 
     // Otherwise the parent's stored dependent_jobs would still list this job.
-    private async Task LeaveParentAsync(JobView child, CancellationToken cancel)
+    private async Task RemoveFromParentAsync(JobView child, CancellationToken cancel)
     {
         if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent)) return;
         var name = child.Definition.Name.Value;
-        await ChangeAsync(parent, job =>
-            DkronExtraFields.Of(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true ? carried.Without(name).In(job) : job, cancel);
+        await UpdateAsync(parent, job =>
+            DkronExtraFields.FromDefinition(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true ? carried.WithoutDependent(name).StoreIn(job) : job, cancel);
     }
 
     /// <summary>Updates a job if it still exists. After a concurrent edit, the update is applied again to the new definition.</summary>
-    private async Task ChangeAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
+    private async Task UpdateAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
         // A watched job is read-only, and needs none of these edits.
         while (await client.FindJobAsync(name, cancel) is { Definition.Crontab: null } view
             && change(view.Definition) is var changed && !changed.Equals(view.Definition))
         {
-            var put = new JobCommand.Put(changed) { Expected = JobVersion.Of(view) };
+            var put = new JobCommand.Put(changed) { Expected = JobVersion.FromView(view) };
             var reply = await client.SendAsync(put, cancel);
             if (reply is JobReply.Changed) continue;
-            Unreached(put, reply);
+            EnsureAccepted(put, reply);
             return;
         }
     }
@@ -198,7 +198,7 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if (disabled && stored is null)
         {
             // Create the job without a schedule, so that it cannot become due before it is paused.
-            await SendAsync(new JobCommand.Put(job with { Schedule = ScheduleParser.Parse(ManualSchedule.Word, job.Schedule.TimeZone, job.Name) }), cancel);
+            await SendAsync(new JobCommand.Put(job with { Schedule = ScheduleParser.Parse(ManualSchedule.Keyword, job.Schedule.TimeZone, job.Name) }), cancel);
             await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
         }
         else if (disabled && stored!.Pause is null or { Rule: not null })
@@ -223,10 +223,10 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         return await SendAsync(new JobCommand.Put(job), cancel);
     }
 
-    private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) => Unreached(command, await client.SendAsync(command, cancel));
+    private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) => EnsureAccepted(command, await client.SendAsync(command, cancel));
 
     /// <exception cref="DkronRefusal">The command was rejected.</exception>
-    private static IReadOnlyList<string> Unreached(JobCommand command, JobReply answer) => answer switch
+    private static IReadOnlyList<string> EnsureAccepted(JobCommand command, JobReply answer) => answer switch
     {
         JobReply.Accepted accepted => accepted.Unreached,
         // A dependency cycle.

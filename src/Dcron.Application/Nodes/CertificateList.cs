@@ -8,12 +8,12 @@ namespace Dcron.Application.Nodes;
 /// <param name="Rotation">A description of the CA rotation's progress. Null if no rotation is in progress.</param>
 public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
 {
-    public static CertificateList Of(TrustState book, DateTimeOffset now) => new(
-        book.Cluster.HasAuthority() ? Fingerprints.Of(Pem.Certificates(book.Cluster.Authority)[0]) : null,
-        RotationOf(book),
-        [.. book.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => ViewOf(node, book.CertificateOf(node), now))]);
+    public static CertificateList FromTrustState(TrustState trust, DateTimeOffset now) => new(
+        trust.Cluster.HasAuthority() ? Fingerprints.Compute(Pem.ReadCertificates(trust.Cluster.Authority)[0]) : null,
+        DescribeRotation(trust),
+        [.. trust.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => ToView(node, trust.CertificateOf(node), now))]);
 
-    private static CertificateView ViewOf(TrustedNode node, SeenCertificate? seen, DateTimeOffset now)
+    private static CertificateView ToView(TrustedNode node, SeenCertificate? seen, DateTimeOffset now)
     {
         var state = seen switch
         {
@@ -24,10 +24,10 @@ public sealed record CertificateList(string? Authority, string? Rotation, Immuta
         return new(node.Name, node.Roles, node.Remoting, seen?.Serial, seen?.Issuer, seen?.ExpiresAt, node.RevokedAt, state);
     }
 
-    private static string? RotationOf(TrustState book) => book.Cluster switch
+    private static string? DescribeRotation(TrustState trust) => trust.Cluster switch
     {
         { Next: { } next } =>
-            $"CA rotation is waiting for {string.Join(", ", book.Awaited())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
+            $"CA rotation is waiting for {string.Join(", ", trust.GetNodesBlockingRotation())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
             + "Start any stopped nodes, and revoke any that are permanently gone.",
         { WantsAuthority: true } => "A new certificate authority (CA) is being created.",
         _ => null,

@@ -13,43 +13,43 @@ using Dcron.Core.Trust;
 namespace Dcron.Application.Nodes;
 
 /// <summary>Manages node invitations, revocations and certificates for one caller. Rejected requests throw <see cref="RefusalException"/>.</summary>
-/// <param name="keeper">Null if the cluster is unauthenticated.</param>
+/// <param name="trustClient">Null if the cluster is unauthenticated.</param>
 public sealed class NodeAdmission(
     CallerContext access, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock,
-    ITrustClient? keeper = null, ApplicationOptions? options = null)
+    ITrustClient? trustClient = null, ApplicationOptions? options = null)
 {
-    private static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ConfirmationTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
-    public bool IsOn => keeper is not null;
+    public bool IsEnabled => trustClient is not null;
 
-    private ITrustClient Keeper => keeper ?? throw new RefusalException(ProblemKind.ClusterRefused,
+    private ITrustClient TrustClient => trustClient ?? throw new RefusalException(ProblemKind.ClusterRefused,
         "This cluster is unauthenticated: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config. Its jobs are kept.");
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
     {
         access.Demand(Right.See);
-        return IsOn ? CertificateList.Of((await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book, clock.GetUtcNow()) : new(null, null, []);
+        return IsEnabled ? CertificateList.FromTrustState((await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book, clock.GetUtcNow()) : new(null, null, []);
     }
 
     /// <param name="roles">If empty, all roles that the store supports.</param>
-    public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
+    public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan validFor, CancellationToken cancel)
     {
         var problems = new List<Problem>();
         if (!roles.All(NodeRoles.All.Contains))
             problems.Add(new Problem("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api"));
-        if (lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
+        if (validFor < TimeSpan.FromSeconds(1) || validFor > TrustRules.MaxInvitationLifetime)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         RefusalException.ThrowIfAny(problems);
         var token = Token.New(Token.Join, fingerprint: null);
-        var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], lasts);
+        var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], validFor);
         var book = (await ChangeAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
-        var up = await UpAsync(cancel);
-        var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == Keeper.Node, up.Contains(node.Name))).FirstOrDefault()
+        var up = await ListUpNodesAsync(cancel);
+        var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == TrustClient.Node, up.Contains(node.Name))).FirstOrDefault()
             ?? throw new RefusalException(ProblemKind.ClusterRefused,
                 "Join requests are handled by nodes with both the scheduler and api roles, and there are none. Start a node with both roles.");
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
-        var text = (token with { Fingerprint = CertificateList.Of(book, clock.GetUtcNow()).Authority }).Text;
+        var text = (token with { Fingerprint = CertificateList.FromTrustState(book, clock.GetUtcNow()).Authority }).Text;
         ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
             ? ["This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. Migrate it with 'dcron store copy'."]
             : [];
@@ -60,15 +60,15 @@ public sealed class NodeAdmission(
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
         access.Demand(Right.Administer);
-        if (name == Keeper.Node)
+        if (name == TrustClient.Node)
             throw new RefusalException(ProblemKind.ClusterRefused, $"{name} cannot revoke itself. Send the request to another node.");
-        var known = (await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
+        var known = (await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
         var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new RefusalException(ProblemKind.NodeNotFound,
-            $"No certificate was found for node '{Excerpt.Of(name)}'. Run 'dcron node certificates' to list them.");
-        if (options is not null && await options.ObjectToRevocationAsync(name, cancel) is { } objection)
+            $"No certificate was found for node '{Excerpt.Shorten(name)}'. Run 'dcron node certificates' to list them.");
+        if (options is not null && await options.WhyNotRevocableAsync(name, cancel) is { } objection)
             throw new RefusalException(ProblemKind.ClusterRefused, objection);
         var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
-        var unconfirmed = await PutOutAsync(name, answer.Behind, cancel);
+        var unconfirmed = await DownAndAwaitConfirmationsAsync(name, answer.Behind, cancel);
         List<string> notes = [];
         if (!unconfirmed.IsEmpty)
             notes.Add($"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler.");
@@ -85,19 +85,19 @@ public sealed class NodeAdmission(
 
     /// <summary>Starts a CA rotation, unless one is in progress.</summary>
     public async Task<CertificateList> RotateAsync(CancellationToken cancel) =>
-        CertificateList.Of((await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book, clock.GetUtcNow());
+        CertificateList.FromTrustState((await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book, clock.GetUtcNow());
 
-    private async Task<ImmutableArray<string>> PutOutAsync(string name, ImmutableArray<string> behind, CancellationToken cancel)
+    private async Task<ImmutableArray<string>> DownAndAwaitConfirmationsAsync(string name, ImmutableArray<string> behind, CancellationToken cancel)
     {
         var began = clock.GetTimestamp();
         try
         {
             await client.DownAsync([name], "it was revoked", cancel);
-            var up = await UpAsync(cancel);
-            while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmWithin)
+            var up = await ListUpNodesAsync(cancel);
+            while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmationTimeout)
             {
-                await Task.Delay(LookEvery, clock, cancel);
-                behind = [.. behind.Intersect((await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Behind)];
+                await Task.Delay(PollInterval, clock, cancel);
+                behind = [.. behind.Intersect((await TrustClient.AskAsync(new TrustCommand.Show(), cancel)).Behind)];
             }
         }
         catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
@@ -108,12 +108,12 @@ public sealed class NodeAdmission(
         return behind;
     }
 
-    private async Task<HashSet<string>> UpAsync(CancellationToken cancel) =>
+    private async Task<HashSet<string>> ListUpNodesAsync(CancellationToken cancel) =>
         [.. (await client.ListNodesAsync(cancel)).Where(node => node.Status == "up").Select(node => node.Name)];
 
     private async Task<TrustAnswer> ChangeAsync(string action, string thing, TrustCommand command, CancellationToken cancel)
     {
-        var asked = Keeper;
+        var asked = TrustClient;
         var answer = await access.ChangeAsync(Right.Administer, new Change(action, thing, command), () => asked.AskAsync(command, cancel), cancel);
         return answer.Refusal is { } refusal ? throw new RefusalException(ProblemKind.ClusterRefused, refusal) : answer;
     }

@@ -43,8 +43,8 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
 
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
-        RefuseHarm(Departures.WhyNotLeave(nodes.Named(name, jobs), nodes), force);
+        var (why, nodes) = (ValidateAndFormatNote(note), await client.ListNodesAsync(cancel));
+        ThrowIfHarmful(Departures.WhyNotLeave(nodes.GetByName(name, jobs), nodes), force);
         if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
         throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' is not responding, so it cannot leave gracefully. "
             + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down.");
@@ -54,15 +54,15 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     /// <returns>The names of the downed nodes.</returns>
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
+        var (why, nodes) = (ValidateAndFormatNote(note), await client.ListNodesAsync(cancel));
         if (name is not null && nodes.All(node => node.Name != name) && jobs.Current.AwaitedNodes.Any(node => node.Name == name))
         {
             await client.DownAsync([name], why, cancel);
             return [name];
         }
 
-        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.Named(name, jobs)];
-        RefuseHarm(Departures.WhyNotDown(down, nodes), force);
+        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.GetByName(name, jobs)];
+        ThrowIfHarmful(Departures.WhyNotDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
         if (names.Length > 0) await client.DownAsync(names, why, cancel);
         return names;
@@ -72,14 +72,14 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
-        RefuseHarm(Departures.WhyNotHandOver(cluster.Members.Named(cluster.SchedulerNode, jobs), cluster.Members), force);
+        ThrowIfHarmful(Departures.WhyNotHandOver(cluster.Members.GetByName(cluster.SchedulerNode, jobs), cluster.Members), force);
         return cluster;
     }
 
     /// <returns>The cluster before the handover.</returns>
     public async Task<ClusterView> HandOverAsync(OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, cluster) = (Why(note), await CheckHandOverAsync(force, cancel));
+        var (why, cluster) = (ValidateAndFormatNote(note), await CheckHandOverAsync(force, cancel));
         if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel)) return cluster;
         throw new RefusalException(
             ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log.");
@@ -90,7 +90,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
-        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.To(nodes.Named(name, jobs), nodes, all.Jobs) : null);
+        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.FindPinnedTo(nodes.GetByName(name, jobs), nodes, all.Jobs) : null);
     }
 
     /// <returns>The attempts that remain on the node, or null if it does not respond.</returns>
@@ -108,18 +108,18 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var answer = await client.UndrainNodeAsync(name, cancel);
         // A drained node may be absent. Only a name that is neither drained nor a member is refused.
-        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).Named(name, jobs);
+        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).GetByName(name, jobs);
         return answer;
     }
 
-    private static void RefuseHarm(string? harm, bool force)
+    private static void ThrowIfHarmful(string? harm, bool force)
     {
         if (harm is not null && !force) throw new RefusalException(ProblemKind.ClusterRefused, harm) { CanBeForced = true };
     }
 
-    private string Why(OperatorNote note)
+    private string ValidateAndFormatNote(OperatorNote note)
     {
-        RefusalException.ThrowIfAny(note.Problems(clock.GetUtcNow()));
-        return note.Sentence;
+        RefusalException.ThrowIfAny(note.Validate(clock.GetUtcNow()));
+        return note.LogText;
     }
 }

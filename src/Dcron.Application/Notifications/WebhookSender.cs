@@ -6,16 +6,16 @@ namespace Dcron.Application.Notifications;
 public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, ILogger<WebhookSender> log) : IDisposable
 {
     /// <summary>How long after the first try a notification is abandoned.</summary>
-    public static readonly TimeSpan TriedFor = TimeSpan.FromMinutes(10);
+    public static readonly TimeSpan RetryPeriod = TimeSpan.FromMinutes(10);
 
-    private const int AtOnce = 16;
+    private const int MaxConcurrentRequests = 16;
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(1);
 
-    private readonly SemaphoreSlim places = new(AtOnce);
+    private readonly SemaphoreSlim requestSlots = new(MaxConcurrentRequests);
 
-    public static HttpClient Client()
+    public static HttpClient CreateHttpClient()
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
         return new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
@@ -23,14 +23,14 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
 
     /// <summary>Completes when the notification is answered or abandoned. HTTP errors are final, except for 408, 429 and 5xx.</summary>
     /// <param name="beforeRetry">Lets the caller refresh the notification's content.</param>
-    public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel, Func<Task>? beforeRetry = null)
+    public async Task SendAsync(Func<HttpRequestMessage> createRequest, ExecutionId execution, CancellationToken cancel, Func<Task>? beforeRetry = null)
     {
         var since = clock.GetTimestamp();
-        for (var delay = TimeSpan.FromSeconds(1); await TryAsync(notice, execution, cancel) is { } failure; delay = delay * 2 < LongestDelay ? delay * 2 : LongestDelay)
+        for (var delay = TimeSpan.FromSeconds(1); await TrySendAsync(createRequest, execution, cancel) is { } failure; delay = delay * 2 < MaxRetryDelay ? delay * 2 : MaxRetryDelay)
         {
-            if (clock.GetElapsedTime(since) + delay > TriedFor)
+            if (clock.GetElapsedTime(since) + delay > RetryPeriod)
             {
-                GivenUp(log, execution, TriedFor.TotalMinutes, failure);
+                GivenUp(log, execution, RetryPeriod.TotalMinutes, failure);
                 return;
             }
 
@@ -39,17 +39,17 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         }
     }
 
-    public void Dispose() => places.Dispose();
+    public void Dispose() => requestSlots.Dispose();
 
     // Returns the reason for a retry, or null if none is needed.
-    private async Task<string?> TryAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)
+    private async Task<string?> TrySendAsync(Func<HttpRequestMessage> createRequest, ExecutionId execution, CancellationToken cancel)
     {
-        await places.WaitAsync(cancel);
+        await requestSlots.WaitAsync(cancel);
         try
         {
-            using var patience = new CancellationTokenSource(AnswerWithin, clock);
-            using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
-            using var request = notice();
+            using var timeout = new CancellationTokenSource(RequestTimeout, clock);
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+            using var request = createRequest();
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
             if (status is >= 500 or 408 or 429) return $"it returned HTTP {status}";
@@ -62,11 +62,11 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return $"it timed out after {AnswerWithin.TotalSeconds:0} s";
+            return $"it timed out after {RequestTimeout.TotalSeconds:0} s";
         }
         finally
         {
-            places.Release();
+            requestSlots.Release();
         }
     }
 

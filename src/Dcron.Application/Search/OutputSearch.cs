@@ -16,15 +16,15 @@ public static class OutputSearch
     public const int MaxLength = 200;
 
     private const int MaxLines = 3;
-    private const int RunsAStep = 10;
+    private const int RunsPerPage = 10;
 
     /// <summary>A page may be empty. The search is complete only when a page has no next cursor.</summary>
-    public static async Task<Page<OutputHit>> StepAsync(IDcronClient client, string text, string? cursor, CancellationToken cancel)
+    public static async Task<Page<OutputHit>> SearchPageAsync(IDcronClient client, string text, string? cursor, CancellationToken cancel)
     {
-        var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsAStep, cancel);
+        var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsPerPage, cancel);
         var runs = await Task.WhenAll(page.Items.Select(run => client.FindExecutionAsync(run.Id, cancel)));
         var hits = runs.OfType<ExecutionView>().Select(run =>
-            new OutputHit(run.Id, run.Outcome, [.. run.Attempts.SelectMany(attempt => OutputLines.With(attempt.Output, text)).Distinct().Take(MaxLines)]));
+            new OutputHit(run.Id, run.Outcome, [.. run.Attempts.SelectMany(attempt => OutputLines.FindContaining(attempt.Output, text)).Distinct().Take(MaxLines)]));
         return new Page<OutputHit>([.. hits.Where(hit => !hit.Lines.IsEmpty)], page.Next);
     }
 }

@@ -22,11 +22,11 @@ public sealed partial class DkronTemplate
     /// <inheritdoc cref="Parse(string)"/>
     public static DkronTemplate Parse(string text, ImmutableArray<string> variables)
     {
-        foreach (Match action in Action().Matches(text))
+        foreach (Match action in AnyExpressionPattern().Matches(text))
         {
-            if (variables.Contains(Value().Match(action.Value).Groups["name"].Value)) continue;
+            if (variables.Contains(VariablePattern().Match(action.Value).Groups["name"].Value)) continue;
             // Only a variable's name is quoted, because a body may hold a credential.
-            var name = Value().Match(action.Value).Groups["name"] is { Success: true } unknown ? $" '.{unknown.Value}'" : "";
+            var name = VariablePattern().Match(action.Value).Groups["name"] is { Success: true } unknown ? $" '.{unknown.Value}'" : "";
             throw new FormatException($"unsupported expression{name} at character {action.Index + 1}: "
                 + $"use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}");
         }
@@ -35,7 +35,7 @@ public sealed partial class DkronTemplate
     }
 
     /// <param name="function">The default escaping function, for expressions that specify none.</param>
-    public string Fill(Func<string, string> valueOf, string function = "") => Value().Replace(text, action =>
+    public string Render(Func<string, string> valueOf, string function = "") => VariablePattern().Replace(text, action =>
     {
         var value = valueOf(action.Groups["name"].Value);
         return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
@@ -48,10 +48,10 @@ public sealed partial class DkronTemplate
     });
 
     [GeneratedRegex(@"\{\{.*?(\}\}|$)", RegexOptions.ExplicitCapture | RegexOptions.Singleline, Timeout.Infinite)]
-    private static partial Regex Action();
+    private static partial Regex AnyExpressionPattern();
 
     [GeneratedRegex(
         @"\{\{\s*((?<function>js|html|urlquery)\s+)?\.(?<name>\w+)(\s*\|\s*(?<function>js|html|urlquery))?\s*\}\}",
         RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Value();
+    private static partial Regex VariablePattern();
 }

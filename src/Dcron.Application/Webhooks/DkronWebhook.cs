@@ -6,7 +6,7 @@ namespace Dcron.Application.Webhooks;
 public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray<(string Name, string Value)> Headers)
 {
     /// <exception cref="FormatException">The header does not have the form <c>Name: value</c>.</exception>
-    public static (string Name, string Value) ReadHeader(string header)
+    public static (string Name, string Value) ParseHeader(string header)
     {
         var colon = header.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? "" : header[..colon].Trim();
@@ -15,9 +15,9 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
         return (name, header[(colon + 1)..].Trim());
     }
 
-    public HttpRequestMessage Fill(Func<string, string> valueOf)
+    public HttpRequestMessage CreateRequest(Func<string, string> valueOf)
     {
-        var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Fill(valueOf))) };
+        var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Render(valueOf))) };
         foreach (var (name, value) in Headers)
             if (!request.Headers.TryAddWithoutValidation(name, value)) request.Content.Headers.TryAddWithoutValidation(name, value);
         return request;
@@ -31,5 +31,5 @@ public sealed record DkronWebhooks(DkronWebhook? Before, DkronWebhook? After)
 {
     public static readonly DkronWebhooks None = new(null, null);
 
-    public bool Any => Before is not null || After is not null;
+    public bool IsAnyConfigured => Before is not null || After is not null;
 }

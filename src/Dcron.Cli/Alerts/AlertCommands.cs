@@ -10,7 +10,7 @@ namespace Dcron.Cli.Alerts;
 
 internal static class AlertCommands
 {
-    public static Command Build(GlobalOptions options, Command channel) => Noun.Of(
+    public static Command Build(GlobalOptions options, Command channel) => Noun.Create(
         "alert", "Lists, acknowledges and silences alerts, and manages notification channels.",
         Status(options), List(options), SilenceCommands.Acknowledge(options), SilenceCommands.Build(options), channel,
         Deliveries(options), Test(options));
@@ -26,7 +26,7 @@ internal static class AlertCommands
                 await session.Api.GetAlertStatusAsync(cancel),
                 status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
                 status => PrintStatus(session.Terminal, status));
-            if (session.ForPeople) await ServerFindings.NoteChannelsAsync(session, cancel);
+            if (session.IsHumanReadable) await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
         });
 
     private static Verb List(GlobalOptions options)
@@ -41,7 +41,7 @@ internal static class AlertCommands
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted is < 1 or > 100) throw Failure.WrongCall($"--limit must be from 1 to 100, not {wanted}.");
+                if (wanted is < 1 or > 100) throw Failure.UsageError($"--limit must be from 1 to 100, not {wanted}.");
                 var answer = await session.Api.ListAlertsAsync(await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), wanted, cancel);
                 var grid = new Grid("At", "Alert", "Told", "Cause") { EndsWithReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
@@ -76,39 +76,39 @@ internal static class AlertCommands
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), name, cancel);
                 PrintDeliveries(session, answer);
-                if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null) await NoteUntestedAsync(session, answer, cancel);
-                var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{Receiver(one)}: {one.Detail}");
+                if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null) await WarnOfUntestedChannelsAsync(session, answer, cancel);
+                var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{FormatRecipient(one)}: {one.Detail}");
                 if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test was not delivered to all recipients.", all);
             })
         { channel, job };
     }
 
     // A channel that emails only owners has no recipient without a job.
-    private static async Task NoteUntestedAsync(Session session, IReadOnlyList<Response<DeliveryResponse>> tests, CancellationToken cancel)
+    private static async Task WarnOfUntestedChannelsAsync(Session session, IReadOnlyList<Response<DeliveryResponse>> tests, CancellationToken cancel)
     {
         var channels = (await session.Api.GetAlertStatusAsync(cancel)).Value.Channels.Where(one => one.Type == "email").Select(one => one.Name);
         if (string.Join(", ", channels.Except(tests.Select(test => test.Value.Channel))) is { Length: > 0 } untested)
-            session.Terminal.Note($"Not tested, because they email only job owners: {untested}. Run 'dcron alert test --job NAME' to test them.");
+            session.Terminal.PrintNote($"Not tested, because they email only job owners: {untested}. Run 'dcron alert test --job NAME' to test them.");
     }
 
-    private static string Receiver(DeliveryResponse delivery) => $"{delivery.Channel} {delivery.To}".TrimEnd();
+    private static string FormatRecipient(DeliveryResponse delivery) => $"{delivery.Channel} {delivery.To}".TrimEnd();
 
     private static void PrintDeliveries(Session session, IReadOnlyList<Response<DeliveryResponse>> answer)
     {
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
-            grid.Add(Instants.Text(one.ChangedAt), Receiver(one), one.State, one.Tries, one.Title, one.Detail);
+            grid.Add(Instants.Text(one.ChangedAt), FormatRecipient(one), one.State, one.Tries, one.Title, one.Detail);
         Print(session, answer, one => one.Id, grid, "No notifications have been sent. Run 'dcron alert test' to send a test.");
     }
 
-    private static void Print<T>(Session session, IReadOnlyList<Response<T>> answer, Func<T, string> id, Grid grid, string none) where T : class =>
+    private static void Print<T>(Session session, IReadOnlyList<Response<T>> answer, Func<T, string> id, Grid grid, string emptyMessage) where T : class =>
         session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
         {
-            if (grid.Count == 0) session.Terminal.Note(none);
+            if (grid.Count == 0) session.Terminal.PrintNote(emptyMessage);
             else grid.Print(session.Terminal);
         });
 
-    private static string StateOf(AlertResponse alert)
+    private static string FormatStateSuffix(AlertResponse alert)
     {
         var suffix = "";
         if (alert.Acknowledged is { } given) suffix = given.By.Length > 0 ? $" (acknowledged by {given.By})" : " (acknowledged)";
@@ -120,12 +120,12 @@ internal static class AlertCommands
     {
         var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause") { EndsWithReason = true });
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
-        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + StateOf(one), one.Cause);
+        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + FormatStateSuffix(one), one.Cause);
         if (channels.Count > 0) channels.Print(terminal);
         else terminal.Out.WriteLine("No notification channels are configured. Add one with 'dcron alert channel set' or on the Alerts page.");
         terminal.Out.WriteLine();
         if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
         else open.Print(terminal);
-        if (status.OpenCount != open.Count) terminal.Note($"Showing the latest {open.Count} of {status.OpenCount}.");
+        if (status.OpenCount != open.Count) terminal.PrintNote($"Showing the latest {open.Count} of {status.OpenCount}.");
     }
 }

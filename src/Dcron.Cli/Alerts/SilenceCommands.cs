@@ -12,7 +12,7 @@ namespace Dcron.Cli.Alerts;
 internal static class SilenceCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("silence", "Holds back alert notifications for a limited time.", Create(options), List(options), Delete(options));
+        Noun.Create("silence", "Holds back alert notifications for a limited time.", Create(options), List(options), Delete(options));
 
     public static Verb Acknowledge(GlobalOptions options)
     {
@@ -27,7 +27,7 @@ internal static class SilenceCommands
             async (parsed, session, cancel) =>
             {
                 var (jobName, nodeName, removes) = (parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(remove));
-                if (jobName is null == nodeName is null) throw Failure.WrongCall("Specify either a job name or --node NAME.");
+                if (jobName is null == nodeName is null) throw Failure.UsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
                 var answer = await (removes
                     ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
@@ -69,18 +69,18 @@ internal static class SilenceCommands
                 };
                 var answer = await session.Api.CreateSilenceAsync(request, cancel);
                 var silence = answer.Value;
-                session.Say(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
-                foreach (var unmatched in await UnmatchedAsync(session.Api, silence, cancel))
-                    session.Terminal.Note($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'.");
+                session.PrintMessage(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
+                foreach (var unmatched in await FindUnmatchedFiltersAsync(session.Api, silence, cancel))
+                    session.Terminal.PrintNote($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron alert silence delete {silence.Id}'.");
             })
         { jobs, labels, nodes, kinds, until };
         reason.AddTo(verb);
         return verb;
     }
 
-    private static Task<List<string>> UnmatchedAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel) => silence.Nodes.Count > 0
-        ? UnmatchedFilters.OfNodesAsync(api, silence.Nodes, cancel)
-        : UnmatchedFilters.OfJobsAsync(api, silence.Jobs, silence.Labels.Select(label => $"{label.Key}={label.Value}"), cancel);
+    private static Task<List<string>> FindUnmatchedFiltersAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel) => silence.Nodes.Count > 0
+        ? UnmatchedFilters.FindForNodesAsync(api, silence.Nodes, cancel)
+        : UnmatchedFilters.FindForJobsAsync(api, silence.Jobs, silence.Labels.Select(label => $"{label.Key}={label.Value}"), cancel);
 
     private static Verb List(GlobalOptions options) => new(
         "list",
@@ -94,7 +94,7 @@ internal static class SilenceCommands
             {
                 var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
                 foreach (var silence in silences) grid.Add(silence.Id, Instants.Text(silence.Until), silence.Description, silence.By, silence.Reason);
-                if (grid.Count == 0) session.Terminal.Note("No silences are active.");
+                if (grid.Count == 0) session.Terminal.PrintNote("No silences are active.");
                 else grid.Print(session.Terminal);
             });
         });
@@ -110,7 +110,7 @@ internal static class SilenceCommands
             async (parsed, session, cancel) =>
             {
                 var answer = await session.Api.DeleteSilenceAsync(parsed.GetRequiredValue(id), cancel);
-                session.Say(answer, answer.Value.Id, $"deleted silence {answer.Value.Id}");
+                session.PrintMessage(answer, answer.Value.Id, $"deleted silence {answer.Value.Id}");
             })
         { id };
     }

@@ -6,23 +6,23 @@ namespace Dcron.Cli.Api;
 /// <summary>Lets a polling loop survive a failover or a node restart. Use it only after the server has responded once.</summary>
 internal static class RetryWhileUnavailable
 {
-    private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     /// <exception cref="Failure">The server rejected the request.</exception>
-    public static async Task<T> AskAsync<T>(Terminal terminal, Func<Task<T>> ask, CancellationToken cancel)
+    public static async Task<T> RunAsync<T>(Terminal terminal, Func<Task<T>> request, CancellationToken cancel)
     {
-        for (var said = false; ; said = true)
+        for (var warned = false; ; warned = true)
         {
             try
             {
-                return await ask();
+                return await request();
             }
             catch (Failure failure) when (failure.ExitCode == ExitCode.Unreachable)
             {
-                if (!said) terminal.Note(failure.Message + " Retrying until the server responds.");
+                if (!warned) terminal.PrintNote(failure.Message + " Retrying until the server responds.");
             }
 
-            await Task.Delay(TryAgainAfter, terminal.Clock, cancel);
+            await Task.Delay(RetryDelay, terminal.Clock, cancel);
         }
     }
 }

@@ -14,14 +14,14 @@ internal static class AuditVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var job = Text("--job", "NAME", "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator.");
-        var thing = Text("--thing", "THING", "Filter by resource, such as node/host2, or job/backup for a deleted job.");
-        var who = Text("--who", "NAME", "Filter by caller name or token ID.");
-        var action = Text("--action", "ACTION", "Filter by action, such as job.put. 'job' matches all job actions.");
-        var outcome = Text("--outcome", "OUTCOME", "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown.");
-        var from = Text("--from", "TIME", "Only entries at or after this time.");
-        var to = Text("--to", "TIME", "Only entries before this time.");
-        var export = Text("--export", "jsonl|csv", "Export all matching entries with their documents, one per line.").AcceptOnlyFromAmong("jsonl", "csv");
+        var job = StringOption("--job", "NAME", "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator.");
+        var thing = StringOption("--thing", "THING", "Filter by resource, such as node/host2, or job/backup for a deleted job.");
+        var who = StringOption("--who", "NAME", "Filter by caller name or token ID.");
+        var action = StringOption("--action", "ACTION", "Filter by action, such as job.put. 'job' matches all job actions.");
+        var outcome = StringOption("--outcome", "OUTCOME", "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown.");
+        var from = StringOption("--from", "TIME", "Only entries at or after this time.");
+        var to = StringOption("--to", "TIME", "Only entries before this time.");
+        var export = StringOption("--export", "jsonl|csv", "Export all matching entries with their documents, one per line.").AcceptOnlyFromAmong("jsonl", "csv");
         var limit = new Option<int?>("--limit", "-n") { Description = $"Maximum number of entries. Default: {DefaultLimit}.", HelpName = "N" };
         return new Verb("audit", "Lists audit log entries, newest first.", "dcron audit --who deploy --from 24h", options, RunAsync)
         {
@@ -31,13 +31,13 @@ internal static class AuditVerb
         async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
         {
             var (most, format, name) = (parsed.GetValue(limit), parsed.GetValue(export), parsed.GetValue(job));
-            if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
-            if (format is not null && (most is not null || !session.ForPeople)) throw Failure.WrongCall("--export cannot be used with --limit or --output.");
-            if (name is not null && parsed.GetValue(thing) is not null) throw Failure.WrongCall("Specify --job or --thing, not both.");
+            if (most < 1) throw Failure.UsageError($"--limit must be at least 1, not {most}.");
+            if (format is not null && (most is not null || !session.IsHumanReadable)) throw Failure.UsageError("--export cannot be used with --limit or --output.");
+            if (name is not null && parsed.GetValue(thing) is not null) throw Failure.UsageError("Specify --job or --thing, not both.");
             name = await JobName.ResolveFilterAsync(name, session, cancel);
             var filter = new AuditFilter(
-                parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.Of(parsed, from, session.Terminal),
-                TimeText.Of(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");
+                parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.ReadOption(parsed, from, session.Terminal),
+                TimeText.ReadOption(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");
             var entries = name?.Trim('.') is { Length: > 0 } && filter == new AuditFilter(Thing: filter.Thing)
                 ? session.Api.ListJobAuditAsync(name, most ?? DefaultLimit, cancel)
                 : session.Api.ListAuditAsync(filter, most ?? DefaultLimit, cancel);
@@ -46,7 +46,7 @@ internal static class AuditVerb
         }
     }
 
-    private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
     private static async Task ExportAsync(Session session, AuditFilter filter, string format, CancellationToken cancel)
     {

@@ -11,7 +11,7 @@ namespace Dcron.Cli.Backups;
 internal static class BackupCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("backup", "Backs up the cluster state to a file, and restores it on any storage backend.", Create(options), Restore(options));
+        Noun.Create("backup", "Backs up the cluster state to a file, and restores it on any storage backend.", Create(options), Restore(options));
 
     private static Verb Create(GlobalOptions options)
     {
@@ -30,12 +30,12 @@ internal static class BackupCommands
                 if (target is null)
                 {
                     session.Terminal.Out.WriteLine(backup.GetRawText());
-                    session.Terminal.Note($"saved {Words(contents.Value)}");
+                    session.Terminal.PrintNote($"saved {DescribeContents(contents.Value)}");
                     return;
                 }
 
                 target.Write(JsonMarshal.GetRawUtf8Value(backup));
-                session.Say(contents, path, $"saved {Words(contents.Value)} in {path}");
+                session.PrintMessage(contents, path, $"saved {DescribeContents(contents.Value)} in {path}");
             })
         { file, force };
     }
@@ -58,17 +58,17 @@ internal static class BackupCommands
             {
                 var path = parsed.GetRequiredValue(file);
                 await using var backup = InputFile.Open(path, session.Terminal);
-                var answer = await SendAsync(session.Api, backup, parsed.GetValue(catchUp), parsed.GetValue(paused), parsed.GetValue(dryRun), cancel);
+                var answer = await RestoreAsync(session.Api, backup, parsed.GetValue(catchUp), parsed.GetValue(paused), parsed.GetValue(dryRun), cancel);
                 session.Print(answer, _ => [path], restored =>
                 {
-                    session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {Words(restored.Contents)}");
+                    session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {DescribeContents(restored.Contents)}");
                     foreach (var note in restored.Notes) session.Terminal.Out.WriteLine(note);
                 });
             })
         { file, catchUp, paused, dryRun };
     }
 
-    private static async Task<Response<BackupRestoredResponse>> SendAsync(
+    private static async Task<Response<BackupRestoredResponse>> RestoreAsync(
         DcronApiClient api, Stream backup, bool catchUp, bool paused, bool dryRun, CancellationToken cancel)
     {
         // Check the connection and token first, so that their failure is not reported as an interrupted restore.
@@ -84,7 +84,7 @@ internal static class BackupCommands
         }
     }
 
-    private static string Words(BackupContentsResponse contents)
+    private static string DescribeContents(BackupContentsResponse contents)
     {
         (int Count, string Word)[] kinds =
         [

@@ -9,29 +9,29 @@ namespace Dcron.Cli.Backups;
 internal sealed class BackupTarget : IDisposable
 {
     private readonly string path;
-    private readonly bool replaces;
-    private readonly string beside;
+    private readonly bool overwrite;
+    private readonly string tempPath;
     private readonly FileStream file;
 
     /// <exception cref="Failure">The file already exists or cannot be created.</exception>
-    public BackupTarget(string path, bool replaces)
+    public BackupTarget(string path, bool overwrite)
     {
-        (this.path, this.replaces, beside) = (path, replaces, $"{path}.{Guid.NewGuid():n}.part");
-        if (path.Length == 0 || Directory.Exists(path)) throw Failure.WrongCall($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
+        (this.path, this.overwrite, tempPath) = (path, overwrite, $"{path}.{Guid.NewGuid():n}.part");
+        if (path.Length == 0 || Directory.Exists(path)) throw Failure.UsageError($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
         // Never replace a link, or a device or pipe (which have length 0), with a regular file.
         if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
-            throw Failure.WrongCall($"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output.");
-        if (File.Exists(path) && !replaces) throw Failure.WrongCall($"{path} already exists. Specify another file, or use --force to overwrite it.");
+            throw Failure.UsageError($"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output.");
+        if (File.Exists(path) && !overwrite) throw Failure.UsageError($"{path} already exists. Specify another file, or use --force to overwrite it.");
         try
         {
-            file = OperatingSystem.IsWindows() ? CreateOnWindows(beside) : new FileStream(beside, new FileStreamOptions
+            file = OperatingSystem.IsWindows() ? CreateOnWindows(tempPath) : new FileStream(tempPath, new FileStreamOptions
             {
                 Mode = FileMode.CreateNew, Access = FileAccess.Write, BufferSize = 0, UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite,
             });
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unwritable(e);
+            throw WriteFailure(e);
         }
     }
 
@@ -43,18 +43,18 @@ internal sealed class BackupTarget : IDisposable
             file.Write(backup);
             file.Flush(flushToDisk: true);
             file.Dispose();
-            File.Move(beside, path, replaces);
+            File.Move(tempPath, path, overwrite);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unwritable(e);
+            throw WriteFailure(e);
         }
     }
 
     public void Dispose()
     {
         file.Dispose();
-        File.Delete(beside);
+        File.Delete(tempPath);
     }
 
     [SupportedOSPlatform("windows")]
@@ -67,6 +67,6 @@ internal sealed class BackupTarget : IDisposable
         return new FileInfo(path).Create(FileMode.CreateNew, FileSystemRights.FullControl, FileShare.None, bufferSize: 1, FileOptions.None, rights);
     }
 
-    private Failure Unwritable(Exception e) =>
-        Failure.WrongCall($"{path} cannot be written: {e.Message.Replace(beside[path.Length..], "", StringComparison.Ordinal).TrimEnd('.')}.");
+    private Failure WriteFailure(Exception e) =>
+        Failure.UsageError($"{path} cannot be written: {e.Message.Replace(tempPath[path.Length..], "", StringComparison.Ordinal).TrimEnd('.')}.");
 }

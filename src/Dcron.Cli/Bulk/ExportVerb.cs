@@ -24,20 +24,20 @@ internal static class ExportVerb
                 var count = 0;
                 var terminal = session.Terminal;
                 // No progress count is needed if the jobs are printed to the terminal.
-                var counts = terminal is { ErrorIsTerminal: true, OutIsTerminal: false };
-                var documents = session.Api.ExportJobsAsync(parsed.GetValue(owner), parsed.GetValue(full), terminal.Note, cancel)
+                var showProgress = terminal is { ErrorIsTerminal: true, OutIsTerminal: false };
+                var documents = session.Api.ExportJobsAsync(parsed.GetValue(owner), parsed.GetValue(full), terminal.PrintNote, cancel)
                     .Where(line => line.Length > 0).Select(Read);
                 await session.PrintListAsync(documents, document => document, document => new JobOutline(document).Name, async () =>
                 {
                     await foreach (var document in documents) terminal.Out.WriteLine(document.GetRawText());
                 });
-                terminal.Note((counts ? "\r" : "") + (count == 1 ? "1 job" : $"{count} jobs"));
+                terminal.PrintNote((showProgress ? "\r" : "") + (count == 1 ? "1 job" : $"{count} jobs"));
 
                 JsonElement Read(string line)
                 {
                     var document = JsonElement.Parse(line);
-                    if (document.Raw(nameof(AppliedJobResponse.Calendar)) is null) count++;
-                    if (counts && count % 1000 == 0) terminal.Error.Write($"\r{count} jobs");
+                    if (document.FindMember(nameof(AppliedJobResponse.Calendar)) is null) count++;
+                    if (showProgress && count % 1000 == 0) terminal.Error.Write($"\r{count} jobs");
                     return document;
                 }
             })

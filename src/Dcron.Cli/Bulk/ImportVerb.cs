@@ -28,11 +28,11 @@ internal static class ImportVerb
             async (parsed, session, cancel) =>
             {
                 var (from, whose, dry) = (parsed.GetRequiredValue(file), parsed.GetValue(owner), parsed.GetValue(dryRun));
-                if (parsed.GetValue(prune) && whose is null) throw Failure.WrongCall("--prune requires --owner, to limit which jobs can be deleted.");
+                if (parsed.GetValue(prune) && whose is null) throw Failure.UsageError("--prune requires --owner, to limit which jobs can be deleted.");
                 if (parsed.GetValue(prune) && !dry)
                 {
-                    var question = $"Delete all jobs of owner {whose} that are not in {InputFile.NameOf(from)}? (--dry-run lists them.)";
-                    consent.Get(parsed, session.Terminal, question, named: false);
+                    var question = $"Delete all jobs of owner {whose} that are not in {InputFile.DisplayName(from)}? (--dry-run lists them.)";
+                    consent.Confirm(parsed, session.Terminal, question, named: false);
                 }
 
                 var answer = await SendAsync(
@@ -58,7 +58,7 @@ internal static class ImportVerb
         {
             var task = progress.AddTask("Importing");
             using var upload = JobUpload.Open(file, session.Terminal, bytes => task.Increment(bytes));
-            if (upload.Total is { } total) task.MaxValue = total;
+            if (upload.TotalBytes is { } total) task.MaxValue = total;
             else task.IsIndeterminate = true;
             return await send(upload);
         });
@@ -73,19 +73,19 @@ internal static class ImportVerb
         terminal.Out.WriteLine((dryRun ? "would be: " : "")
             + string.Join(", ", Results.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}")));
         foreach (var item in answer.Items)
-            foreach (var warning in item.Warnings) terminal.Note($"{Place(item)}: {warning}");
-        Unreached.Note(terminal, answer.Items.SelectMany(item => item.Unreached));
+            foreach (var warning in item.Warnings) terminal.PrintNote($"{DescribeLocation(item)}: {warning}");
+        Unreached.Warn(terminal, answer.Items.SelectMany(item => item.Unreached));
     }
 
     private static void ThrowIfRefused(AppliedResponse answer)
     {
         var refused = answer.Items.Where(item => item.Result == "refused").ToList();
         if (refused.Count == 0) return;
-        var lines = refused.SelectMany(item => item.Problems.Select(problem => $"{Place(item)}: {problem}")).ToList();
+        var lines = refused.SelectMany(item => item.Problems.Select(problem => $"{DescribeLocation(item)}: {problem}")).ToList();
         throw Failure.Refused($"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
     }
 
-    private static string Place(AppliedJobResponse item)
+    private static string DescribeLocation(AppliedJobResponse item)
     {
         var parts = new List<string>();
         if (item.Item is { } number) parts.Add($"document {number}");

@@ -9,8 +9,8 @@ namespace Dcron.Cli.Bulk;
 /// <summary>An HTTP body of job documents. JSON of any size is streamed, and YAML is converted to JSON.</summary>
 internal sealed class JobUpload : HttpContent
 {
-    private const string Lines = "application/x-ndjson";
-    private const string Array = "application/json";
+    private const string NdjsonMediaType = "application/x-ndjson";
+    private const string JsonMediaType = "application/json";
 
     private readonly Stream source;
     private readonly byte[] head;
@@ -23,7 +23,7 @@ internal sealed class JobUpload : HttpContent
     }
 
     /// <summary>Null if the size is not known in advance.</summary>
-    public long? Total => source.CanSeek ? source.Length : null;
+    public long? TotalBytes => source.CanSeek ? source.Length : null;
 
     /// <param name="file">'-' is standard input.</param>
     /// <param name="onSent">Called with the size of each chunk that is sent.</param>
@@ -48,9 +48,9 @@ internal sealed class JobUpload : HttpContent
         var length = source.ReadAtLeast(head, head.Length, throwOnEndOfStream: false);
         head = head[..length];
         var start = Encoding.UTF8.GetString(head).TrimStart('\uFEFF', ' ', '\t', '\r', '\n');
-        if (start.StartsWith('[') || start.StartsWith('{')) CheckText(source, InputFile.NameOf(file));
-        if (start.StartsWith('[')) return new JobUpload(source, head, Array, onSent);
-        if (start.StartsWith('{')) return new JobUpload(source, head, Lines, onSent);
+        if (start.StartsWith('[') || start.StartsWith('{')) ValidateEncoding(source, InputFile.DisplayName(file));
+        if (start.StartsWith('[')) return new JobUpload(source, head, JsonMediaType, onSent);
+        if (start.StartsWith('{')) return new JobUpload(source, head, NdjsonMediaType, onSent);
 
         using (source)
         {
@@ -58,14 +58,14 @@ internal sealed class JobUpload : HttpContent
             whole.Write(head);
             source.CopyTo(whole);
             whole.Position = 0;
-            var documents = JobFile.Parse(InputFile.ReadText(whole, InputFile.NameOf(file)), InputFile.NameOf(file));
+            var documents = JobFile.Parse(InputFile.ReadText(whole, InputFile.DisplayName(file)), InputFile.DisplayName(file));
             var lines = string.Concat(documents.Select(document => document.Json.GetRawText() + "\n"));
-            return new JobUpload(new MemoryStream(Encoding.UTF8.GetBytes(lines)), [], Lines, onSent);
+            return new JobUpload(new MemoryStream(Encoding.UTF8.GetBytes(lines)), [], NdjsonMediaType, onSent);
         }
     }
 
     // Report a wrong file encoding here. The server would only report an invalid character in some job.
-    private static void CheckText(Stream source, string name)
+    private static void ValidateEncoding(Stream source, string name)
     {
         if (!source.CanSeek || source.Length > InputFile.MaxBytes) return;
         var at = source.Position;

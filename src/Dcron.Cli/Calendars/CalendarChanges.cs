@@ -39,11 +39,11 @@ internal static class CalendarChanges
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = CalendarName.Checked(parsed.GetRequiredValue(name));
+                var calendar = CalendarName.Validate(parsed.GetRequiredValue(name));
                 var text = InputFile.ReadText(parsed.GetRequiredValue(file), session.Terminal);
                 var answer = await session.Api.ImportCalendarAsync(calendar, text, parsed.GetValue(years), cancel);
                 session.Print(answer, _ => [calendar], value => Print(session.Terminal, calendar, value));
-                Unreached.Note(session.Terminal, answer.Value.Unreached);
+                Unreached.Warn(session.Terminal, answer.Value.Unreached);
             })
         { name, file, years };
     }
@@ -58,11 +58,11 @@ internal static class CalendarChanges
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = CalendarName.Checked(parsed.GetRequiredValue(name));
-                consent.Get(parsed, session.Terminal, $"Delete calendar {calendar}?");
+                var calendar = CalendarName.Validate(parsed.GetRequiredValue(name));
+                consent.Confirm(parsed, session.Terminal, $"Delete calendar {calendar}?");
                 var answer = await session.Api.DeleteCalendarAsync(calendar, cancel);
-                session.Say(answer, calendar, $"deleted {calendar}");
-                Unreached.Note(session.Terminal, answer.Value.Unreached);
+                session.PrintMessage(answer, calendar, $"deleted {calendar}");
+                Unreached.Warn(session.Terminal, answer.Value.Unreached);
             })
         { name, consent.Option };
     }
@@ -70,44 +70,44 @@ internal static class CalendarChanges
     // Apply sequentially: each calendar reaches every partition before the next is accepted.
     private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
     {
-        var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.NameOf(file), "calendar document");
+        var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.DisplayName(file), "calendar document");
         var answers = new List<Response<CalendarResponse>>();
-        foreach (var (name, json) in Named(documents))
+        foreach (var (name, json) in ValidateNames(documents))
         {
             var answer = await session.Api.PutCalendarAsync(name, json, cancel);
             answers.Add(answer);
-            if (session.ForPeople) session.Terminal.Out.WriteLine($"{ValueText.Change(answer.Value.Change)} {answer.Value.Name}");
-            Unreached.Note(session.Terminal, answer.Value.Unreached);
+            if (session.IsHumanReadable) session.Terminal.Out.WriteLine($"{ValueText.FormatChange(answer.Value.Change)} {answer.Value.Name}");
+            Unreached.Warn(session.Terminal, answer.Value.Unreached);
         }
 
         session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
     }
 
     /// <summary>Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
-    private static List<(string Name, string Json)> Named(IReadOnlyList<JobFile.Document> documents)
+    private static List<(string Name, string Json)> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var (puts, problems) = (new List<(string, string)>(), new List<string>());
         var places = new Dictionary<CalendarId, string>();
         foreach (var (place, json) in documents)
         {
             if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: a calendar document must be an object with a 'name' field");
-            else if (json.Raw(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: 'name' is required");
+            else if (json.FindMember(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: 'name' is required");
             else if (!CalendarId.TryOf(member.AsText(), out var name))
                 problems.Add($"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.WhyNot(member.AsText() ?? "")}");
             else if (!places.TryAdd(name, place)) problems.Add($"{place}: calendar '{name}' is already defined in {places[name]}");
             else puts.Add((name.Value, json.GetRawText()));
         }
 
-        return problems.Count == 0 ? puts : throw Failure.WrongCall("nothing was applied", problems);
+        return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);
     }
 
     private static void Print(Terminal terminal, string name, CalendarResponse answer)
     {
         var imported = answer.Imported;
         terminal.Out.WriteLine(
-            $"{ValueText.Change(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}");
+            $"{ValueText.FormatChange(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}");
         if (imported is { TimedLeftOut: > 0 and var timed })
-            terminal.Note($"Skipped {timed} events that are not all-day events. Use 'windows' in the calendar document to exclude parts of a day.");
-        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.Note($"Skipped {cancelled} cancelled events.");
+            terminal.PrintNote($"Skipped {timed} events that are not all-day events. Use 'windows' in the calendar document to exclude parts of a day.");
+        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.PrintNote($"Skipped {cancelled} cancelled events.");
     }
 }

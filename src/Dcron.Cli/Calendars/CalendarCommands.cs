@@ -5,7 +5,7 @@ namespace Dcron.Cli.Calendars;
 
 internal static class CalendarCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "calendar",
         "Manages calendars, which define the days and times when jobs do not run.",
         CalendarViews.List(options),

@@ -12,8 +12,8 @@ internal static class CalendarName
         .Suggest(options, async (api, _, cancel) => (await api.ListCalendarsAsync(cancel)).Select(calendar => calendar.Value.Name));
 
     /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
-    public static string Checked(string name) =>
+    public static string Validate(string name) =>
         CalendarId.TryOf(name, out var calendar)
             ? calendar.Value
-            : throw Failure.WrongCall($"'{name}' is not a valid calendar name: it must be {CalendarId.WhyNot(name)}.");
+            : throw Failure.UsageError($"'{name}' is not a valid calendar name: it must be {CalendarId.WhyNot(name)}.");
 }

@@ -36,7 +36,7 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = await session.Api.GetCalendarAsync(CalendarName.Checked(parsed.GetRequiredValue(name)), cancel);
+                var calendar = await session.Api.GetCalendarAsync(CalendarName.Validate(parsed.GetRequiredValue(name)), cancel);
                 session.Print(calendar, value => [value.Name], _ => JsonOutput.Print(session.Terminal, calendar.Json));
             })
         { name };
@@ -55,8 +55,8 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
-                var answer = await session.Api.PreviewCalendarAsync(CalendarName.Checked(parsed.GetRequiredValue(name)), begin, end, parsed.GetValue(zone),
+                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
+                var answer = await session.Api.PreviewCalendarAsync(CalendarName.Validate(parsed.GetRequiredValue(name)), begin, end, parsed.GetValue(zone),
                     cancel);
                 session.Print(answer, preview => preview.Days.Select(day => day.Day.Text()), preview => Print(session.Terminal, preview));
             })
@@ -67,7 +67,7 @@ internal static class CalendarViews
     {
         foreach (var day in preview.Days) terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
         foreach (var window in preview.Windows) terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
-        if (preview is { Days: [], Windows: [] }) terminal.Note("Nothing is excluded in that period.");
-        else if (preview.Days.Count > 0) terminal.Note($"Dates are in time zone {preview.Timezone}.");
+        if (preview is { Days: [], Windows: [] }) terminal.PrintNote("Nothing is excluded in that period.");
+        else if (preview.Days.Count > 0) terminal.PrintNote($"Dates are in time zone {preview.Timezone}.");
     }
 }

@@ -10,15 +10,15 @@ namespace Dcron.Cli.Changes;
 /// <summary><c>dcron bulk</c>: changes that are previewed first and can be undone.</summary>
 internal static class ChangeCommands
 {
-    private delegate JsonNode Body(ParseResult parsed, Terminal terminal);
+    private delegate JsonNode ReadBody(ParseResult parsed, Terminal terminal);
 
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "bulk",
         "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
         Edit(options),
         Pause(options),
-        OfJobs("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
-        OfJobs("delete", "Moves the selected jobs to the trash.", "--search old-import", options, (_, _) => new JsonObject()),
+        CreateJobSelectionVerb("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
+        CreateJobSelectionVerb("delete", "Moves the selected jobs to the trash.", "--search old-import", options, (_, _) => new JsonObject()),
         Spread(options),
         Calendar(options),
         Drain(options),
@@ -28,7 +28,7 @@ internal static class ChangeCommands
     private static Verb Edit(GlobalOptions options)
     {
         var edit = new EditOptions();
-        var verb = OfJobs(
+        var verb = CreateJobSelectionVerb(
             "edit", "Sets the tags, time zone, timeout, retries, jitter, minute, labels or owner of the selected jobs.",
             "--label team=billing --set-timeout 10m", options,
             (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) });
@@ -39,9 +39,9 @@ internal static class ChangeCommands
     private static Verb Pause(GlobalOptions options)
     {
         var pause = new PauseOptions();
-        var verb = OfJobs(
+        var verb = CreateJobSelectionVerb(
             "pause", "Pauses each of the selected jobs individually.", "--search backup --until 2h", options,
-            (parsed, terminal) => BodyOf(pause.Read(parsed, terminal)));
+            (parsed, terminal) => PauseBody(pause.Read(parsed, terminal)));
         pause.AddTo(verb);
         return verb;
     }
@@ -49,7 +49,7 @@ internal static class ChangeCommands
     private static Verb Spread(GlobalOptions options)
     {
         var hour = new Option<string?>("--hour") { Description = "Start of the next occurrence of the busy hour.", HelpName = "TIME", Required = true };
-        var verb = OfJobs(
+        var verb = CreateJobSelectionVerb(
             "spread", "Spreads the jobs of a busy hour over later minutes of that hour.", "--all --hour 2027-01-31T02:00:00Z", options,
             (parsed, terminal) => new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) });
         verb.Add(hour);
@@ -59,12 +59,12 @@ internal static class ChangeCommands
     private static Verb Calendar(GlobalOptions options)
     {
         var file = new Argument<string>("FILE") { Description = "JSON or YAML file with one calendar, or '-' for standard input." };
-        var verb = Of("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, (parsed, terminal) =>
+        var verb = CreateVerb("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, (parsed, terminal) =>
         {
             var path = parsed.GetRequiredValue(file);
-            return JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.NameOf(path), "calendar document") is [var one]
+            return JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.DisplayName(path), "calendar document") is [var one]
                 ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
-                : throw Failure.WrongCall($"{InputFile.NameOf(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'.");
+                : throw Failure.UsageError($"{InputFile.DisplayName(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'.");
         });
         verb.Add(file);
         return verb;
@@ -73,9 +73,9 @@ internal static class ChangeCommands
     private static Verb Drain(GlobalOptions options)
     {
         var (node, reason) = (new Argument<string>("NODE") { Description = "The node's name." }, new ReasonOptions());
-        var verb = Of(
+        var verb = CreateVerb(
             "drain", "Drains a node.", "worker-3 --dry-run", options,
-            (parsed, terminal) => BodyOf(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
+            (parsed, terminal) => DrainBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
         verb.Add(node);
         reason.AddTo(verb);
         return verb;
@@ -109,21 +109,21 @@ internal static class ChangeCommands
         { id });
     }
 
-    private static JsonObject BodyOf(PauseRequest pause) => new() { ["until"] = pause.Until, ["reason"] = pause.Reason, ["by"] = pause.By };
+    private static JsonObject PauseBody(PauseRequest pause) => new() { ["until"] = pause.Until, ["reason"] = pause.Reason, ["by"] = pause.By };
 
-    private static JsonObject BodyOf(string node, OperationReason why) => new() { ["node"] = node, ["reason"] = why.Reason, ["by"] = why.By };
+    private static JsonObject DrainBody(string node, OperationReason why) => new() { ["node"] = node, ["reason"] = why.Reason, ["by"] = why.By };
 
-    private static Verb OfJobs(string action, string description, string example, GlobalOptions options, Body read)
+    private static Verb CreateJobSelectionVerb(string action, string description, string example, GlobalOptions options, ReadBody read)
     {
-        var names = JobName.Several(options, ArgumentArity.ZeroOrMore);
+        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
         var search = new Option<string?>("--search") { Description = "Select jobs by words in the name, description, labels or command.", HelpName = "WORDS" };
         var label = new Option<string?>("--label") { Description = "Select jobs with this label.", HelpName = "NAME=VALUE" };
         var all = new Option<bool>("--all") { Description = "Select all jobs." };
-        var verb = Of(action, description, example, options, (parsed, terminal) =>
+        var verb = CreateVerb(action, description, example, options, (parsed, terminal) =>
         {
             var (body, named) = (read(parsed, terminal), parsed.GetValue(names) ?? []);
             if (new[] { named.Length > 0, (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null, parsed.GetValue(all) }.Count(said => said) != 1)
-                throw Failure.WrongCall("Select jobs in exactly one way: by name, with --search and/or --label, or with --all.");
+                throw Failure.UsageError("Select jobs in exactly one way: by name, with --search and/or --label, or with --all.");
             (body["q"], body["label"], body["all"]) = (parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(all));
             if (named.Length > 0) body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
             return body;
@@ -133,20 +133,20 @@ internal static class ChangeCommands
         return verb;
     }
 
-    private static Verb Of(string action, string description, string example, GlobalOptions options, Body read)
+    private static Verb CreateVerb(string action, string description, string example, GlobalOptions options, ReadBody read)
     {
         var flow = new ChangeFlow();
         return flow.AddTo(new Verb(action, description, $"dcron bulk {action} {example}", options, async (parsed, session, cancel) =>
         {
             var body = read(parsed, session.Terminal);
             body["action"] = action;
-            body["by"] ??= session.Terminal.Account;
+            body["by"] ??= session.Terminal.UserName;
             if (body["jobs"] is JsonArray named)
             {
                 for (var i = 0; i < named.Count; i++) named[i] = await JobName.ResolveFilterAsync((string?)named[i], session, cancel);
             }
 
-            await flow.MakeAsync(body, parsed, session, cancel);
+            await flow.ApplyAsync(body, parsed, session, cancel);
         }));
     }
 }

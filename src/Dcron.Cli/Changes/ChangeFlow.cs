@@ -12,7 +12,7 @@ namespace Dcron.Cli.Changes;
 /// <summary>Previews a bulk change, asks for confirmation, applies it and reports the steps that failed.</summary>
 internal sealed class ChangeFlow
 {
-    private const int MaxNamed = 5;
+    private const int MaxListedNames = 5;
     private const string Bars = " ▁▂▃▄▅▆▇█";
 
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Preview the change without applying it." };
@@ -25,81 +25,81 @@ internal sealed class ChangeFlow
         return verb;
     }
 
-    public async Task MakeAsync(JsonNode body, ParseResult parsed, Session session, CancellationToken cancel)
+    public async Task ApplyAsync(JsonNode body, ParseResult parsed, Session session, CancellationToken cancel)
     {
         var forecast = await session.Api.ForecastChangeAsync(body.ToJsonString(), cancel);
-        if (!IsWanted(forecast, parsed, session)) return;
+        if (!PreviewAndConfirm(forecast, parsed, session)) return;
         body["fingerprint"] = forecast.Value.Fingerprint;
-        Tell(await session.Api.MakeChangeAsync(body.ToJsonString(), cancel), session);
+        ReportResult(await session.Api.MakeChangeAsync(body.ToJsonString(), cancel), session);
     }
 
     public async Task UndoAsync(string id, ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
+        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.UsageError($"'{id}' is not a valid change ID. See 'dcron bulk list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
-        if (!IsWanted(forecast, parsed, session)) return;
+        if (!PreviewAndConfirm(forecast, parsed, session)) return;
         // Use the previewed ID, because 'latest' may refer to another change by now.
-        Tell(await session.Api.UndoChangeAsync(forecast.Value.Undoes ?? id, cancel), session);
+        ReportResult(await session.Api.UndoChangeAsync(forecast.Value.Undoes ?? id, cancel), session);
     }
 
-    private bool IsWanted(Response<ForecastResponse> answer, ParseResult parsed, Session session)
+    private bool PreviewAndConfirm(Response<ForecastResponse> answer, ParseResult parsed, Session session)
     {
         var forecast = answer.Value;
-        var goesOn = !parsed.GetValue(dryRun) && forecast.Steps != 0;
-        if (goesOn)
+        var proceeds = !parsed.GetValue(dryRun) && forecast.Steps != 0;
+        if (proceeds)
         {
-            Show(forecast, session.Terminal.Error);
-            consent.Get(parsed, session.Terminal, forecast.Title + "?", named: false);
+            PrintForecast(forecast, session.Terminal.Error);
+            consent.Confirm(parsed, session.Terminal, forecast.Title + "?", named: false);
         }
         else
         {
-            session.Print(answer.Json, NamesOf(forecast), () => Show(forecast, session.Terminal.Out));
+            session.Print(answer.Json, GetAffectedNames(forecast), () => PrintForecast(forecast, session.Terminal.Out));
         }
 
-        return goesOn;
+        return proceeds;
     }
 
     // Lazy, so that only --output name fails on an older server. Empty output would wrongly suggest that nothing changes.
-    private static IEnumerable<string> NamesOf(ForecastResponse forecast)
+    private static IEnumerable<string> GetAffectedNames(ForecastResponse forecast)
     {
         if (forecast is { Steps: > 0, Names: null })
             throw Failure.Refused("This server does not list the names in a preview. Upgrade it, or omit --output name.", []);
         foreach (var name in forecast.Names ?? []) yield return name;
     }
 
-    private static void Show(ForecastResponse forecast, TextWriter to)
+    private static void PrintForecast(ForecastResponse forecast, TextWriter to)
     {
         if (forecast.Steps == 0) to.WriteLine("There is nothing to change.");
         else if (forecast.Impacts.Count == 0) to.WriteLine($"{forecast.Title}. No scheduled runs in the next 24 hours are affected.");
         else to.WriteLine($"{forecast.Title}. In the next 24 hours:");
         foreach (var impact in forecast.Impacts)
-            to.WriteLine($"  {impact.Text} ({Some(impact.Named.Select(job => job.Name), impact.Jobs)})");
-        foreach (var line in Reasons(forecast.LeftOut)) to.WriteLine($"Not changed: {line}");
+            to.WriteLine($"  {impact.Text} ({FormatNames(impact.Named.Select(job => job.Name), impact.Jobs)})");
+        foreach (var line in GroupByReason(forecast.LeftOut)) to.WriteLine($"Not changed: {line}");
         if (Curve(forecast.CurveBefore) is not [_, ..] before) return;
         var top = Math.Max(1, before.Max());
         foreach (var (name, curve) in new[] { ("before", before), ("after ", Curve(forecast.CurveAfter)) })
             to.WriteLine($"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running");
 
-        static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.Hour)];
+        static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.MinutesPerHour)];
     }
 
-    private static void Tell(Response<MadeChangeResponse> answer, Session session)
+    private static void ReportResult(Response<MadeChangeResponse> answer, Session session)
     {
         var change = answer.Value;
         var (id, state) = (change.Id, change.State);
-        session.Say(answer, id, $"{state}: {change.Title}");
-        Unreached.Note(session.Terminal, change.Unreached);
+        session.PrintMessage(answer, id, $"{state}: {change.Title}");
+        Unreached.Warn(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
-            session.Terminal.Note($"To undo: dcron bulk undo {id}");
+            session.Terminal.PrintNote($"To undo: dcron bulk undo {id}");
         else if (change.CanUndo)
-            session.Terminal.Note("'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'.");
+            session.Terminal.PrintNote("'dcron bulk undo' retries this change. To go further back, pass an ID from 'dcron bulk list'.");
         if (state is not ("done" or "undone"))
-            throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. Reasons(change.Refused)]);
+            throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. GroupByReason(change.Refused)]);
     }
 
-    private static IEnumerable<string> Reasons(IEnumerable<ChangeRemark> remarks) =>
-        remarks.GroupBy(one => one.Reason, one => one.Name).Select(alike => $"{Some(alike, alike.Count())}: {alike.Key}");
+    private static IEnumerable<string> GroupByReason(IEnumerable<ChangeRemark> remarks) =>
+        remarks.GroupBy(one => one.Reason, one => one.Name).Select(alike => $"{FormatNames(alike, alike.Count())}: {alike.Key}");
 
-    private static string Some(IEnumerable<string> names, int count) =>
-        string.Join(", ", names.Take(MaxNamed)) + (count > MaxNamed ? $" and {count - MaxNamed} more" : "");
+    private static string FormatNames(IEnumerable<string> names, int count) =>
+        string.Join(", ", names.Take(MaxListedNames)) + (count > MaxListedNames ? $" and {count - MaxListedNames} more" : "");
 }

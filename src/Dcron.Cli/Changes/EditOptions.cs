@@ -11,9 +11,9 @@ namespace Dcron.Cli.Changes;
 internal sealed class EditOptions
 {
     private readonly Option<string[]> tags = new("--set-tag") { Description = "Require a node tag. Can be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> noTags = new("--remove-tag") { Description = "Remove a required node tag. Can be repeated.", HelpName = "NAME" };
+    private readonly Option<string[]> removeTags = new("--remove-tag") { Description = "Remove a required node tag. Can be repeated.", HelpName = "NAME" };
     private readonly Option<string[]> labels = new("--set-label") { Description = "Set a label. Can be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> noLabels = new("--remove-label") { Description = "Remove a label. Can be repeated.", HelpName = "NAME" };
+    private readonly Option<string[]> removeLabels = new("--remove-label") { Description = "Remove a label. Can be repeated.", HelpName = "NAME" };
     private readonly Option<string?> zone = new("--set-timezone") { Description = "Time zone, such as Europe/Berlin.", HelpName = "ZONE" };
     private readonly Option<string?> minute = new("--set-minute") { Description = "Minute: 0 to 59, or H for a hash of the job name.", HelpName = "MINUTE" };
     private readonly Option<string?> timeout = new("--set-timeout") { Description = "Timeout, such as 10m, or none.", HelpName = "DURATION" };
@@ -21,7 +21,7 @@ internal sealed class EditOptions
     private readonly Option<int?> retries = new("--set-retries") { Description = "Number of retries after the first attempt.", HelpName = "N" };
     private readonly Option<string?> owner = new("--set-owner") { Description = "Owner, such as 'Ops <ops@example.org>', or none.", HelpName = "OWNER" };
 
-    private Option[] All => [tags, noTags, labels, noLabels, zone, minute, timeout, jitter, retries, owner];
+    private Option[] All => [tags, removeTags, labels, removeLabels, zone, minute, timeout, jitter, retries, owner];
 
     public void AddTo(Verb verb)
     {
@@ -32,30 +32,30 @@ internal sealed class EditOptions
     public JsonObject Read(ParseResult parsed)
     {
         if (All.All(option => parsed.GetResult(option) is null))
-            throw Failure.WrongCall($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.");
+            throw Failure.UsageError($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.");
         return new JsonObject
         {
-            ["tags"] = Pairs(parsed, tags),
-            ["removeTags"] = Names(parsed, noTags),
-            ["labels"] = Pairs(parsed, labels),
-            ["removeLabels"] = Names(parsed, noLabels),
+            ["tags"] = ReadPairs(parsed, tags),
+            ["removeTags"] = ReadNames(parsed, removeTags),
+            ["labels"] = ReadPairs(parsed, labels),
+            ["removeLabels"] = ReadNames(parsed, removeLabels),
             ["timezone"] = parsed.GetValue(zone),
             ["minute"] = parsed.GetValue(minute),
             ["timeout"] = parsed.GetValue(timeout),
             ["jitter"] = parsed.GetValue(jitter),
             ["retries"] = parsed.GetValue(retries),
-            ["owner"] = parsed.GetValue(owner) is { } line ? OwnerText.Read(line) : null,
+            ["owner"] = parsed.GetValue(owner) is { } line ? OwnerText.Parse(line) : null,
         };
     }
 
-    private static JsonArray Names(ParseResult parsed, Option<string[]> option) => new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
+    private static JsonArray ReadNames(ParseResult parsed, Option<string[]> option) => new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
 
-    private static JsonObject Pairs(ParseResult parsed, Option<string[]> option)
+    private static JsonObject ReadPairs(ParseResult parsed, Option<string[]> option)
     {
         var pairs = new JsonObject();
         foreach (var text in parsed.GetValue(option) ?? [])
         {
-            if (!JobLabel.TryParse(text, out var pair)) throw Failure.WrongCall($"{option.Name} takes NAME=VALUE, not '{text}'.");
+            if (!JobLabel.TryParse(text, out var pair)) throw Failure.UsageError($"{option.Name} takes NAME=VALUE, not '{text}'.");
             pairs[pair.Name] = pair.Value;
         }
 

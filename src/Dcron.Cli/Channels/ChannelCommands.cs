@@ -12,14 +12,14 @@ namespace Dcron.Cli.Channels;
 
 internal static class ChannelCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "channel", "Manages notification channels.", List(options), Show(options), ChannelSet.Build(options), Delete(options), Test(options));
 
-    public static Argument<string> Name() => new("channel") { Description = "Channel name." };
+    public static Argument<string> NameArgument() => new("channel") { Description = "Channel name." };
 
-    public static void NoteUnreached(Terminal terminal, IReadOnlyList<string> nodes)
+    public static void WarnOfUnreachedNodes(Terminal terminal, IReadOnlyList<string> nodes)
     {
-        if (nodes.Count > 0) terminal.Note($"Not yet confirmed by {NameList.Some([.. nodes])}. A node gets the change when it is reachable.");
+        if (nodes.Count > 0) terminal.PrintNote($"Not yet confirmed by {NameList.Summarize([.. nodes])}. A node gets the change when it is reachable.");
     }
 
     private static Verb List(GlobalOptions options) => new(
@@ -34,15 +34,15 @@ internal static class ChannelCommands
             {
                 var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
                 foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
-                if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'.");
+                if (grid.Count == 0) session.Terminal.PrintNote("No channels found. Add one with 'dcron alert channel set NAME type=slack --ask url'.");
                 else grid.Print(session.Terminal);
             });
-            if (session.ForPeople && answer.Any(item => item.Value.Status != "ok")) await ServerFindings.NoteChannelsAsync(session, cancel);
+            if (session.IsHumanReadable && answer.Any(item => item.Value.Status != "ok")) await ServerFindings.WarnOfChannelProblemsAsync(session, cancel);
         });
 
     private static Verb Show(GlobalOptions options)
     {
-        var name = Name();
+        var name = NameArgument();
         return new Verb(
             "show",
             "Shows a channel's settings and its latest delivery. Credentials are listed by name only.",
@@ -55,7 +55,7 @@ internal static class ChannelCommands
 
     private static Verb Delete(GlobalOptions options)
     {
-        var (name, confirmation) = (Name(), new Confirmation());
+        var (name, confirmation) = (NameArgument(), new Confirmation());
         return new Verb(
             "delete",
             "Deletes a managed channel and its credentials. Its pending notifications are not sent.",
@@ -64,17 +64,17 @@ internal static class ChannelCommands
             async (parsed, session, cancel) =>
             {
                 var channel = parsed.GetRequiredValue(name);
-                confirmation.Get(parsed, session.Terminal, $"Delete channel {channel}?");
+                confirmation.Confirm(parsed, session.Terminal, $"Delete channel {channel}?");
                 var answer = await session.Api.DeleteChannelAsync(channel, cancel);
-                session.Say(answer, channel, $"deleted {channel}");
-                NoteUnreached(session.Terminal, answer.Value.Unreached);
+                session.PrintMessage(answer, channel, $"deleted {channel}");
+                WarnOfUnreachedNodes(session.Terminal, answer.Value.Unreached);
             })
         { name, confirmation.Option };
     }
 
     private static Verb Test(GlobalOptions options)
     {
-        var name = Name();
+        var name = NameArgument();
         return new Verb(
             "test",
             "Sends a test alert to a channel and shows the receiver's response. Exits with 1 if the delivery fails.",
@@ -101,7 +101,7 @@ internal static class ChannelCommands
         facts.Add("Receives", channel.Receives);
         var settings = channel.Settings is { } document ? ChannelDocument.Read(document, out _).Remove("type") : ChannelField.NoValues;
         facts.Add("Settings", string.Join('\n',
-            from setting in settings from item in ChannelField.Items(setting.Value) select $"{ChannelField.Find(setting.Key)!.Key}={item}"));
+            from setting in settings from item in ChannelField.SplitItems(setting.Value) select $"{ChannelField.Find(setting.Key)!.Key}={item}"));
         facts.Add("Credentials", string.Join(", ", channel.Credentials));
         if (channel.UpdatedAt is { } at) facts.Add("Updated", Instants.Text(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : ""));
         if (channel.LatestDelivery is { } latest) facts.Add("Latest delivery", $"{Instants.Text(latest.ChangedAt)} {latest.State}: {latest.Detail}");

@@ -17,7 +17,7 @@ internal static class ChannelSet
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = ChannelCommands.Name();
+        var name = ChannelCommands.NameArgument();
         var pairs = new Argument<string[]>("setting")
         {
             Description = "KEY=VALUE, with the keys of a channel in a configuration file. Repeat a key for a list. KEY= removes a setting.",
@@ -34,53 +34,53 @@ internal static class ChannelSet
             {
                 var (channel, terminal) = (parsed.GetRequiredValue(name), session.Terminal);
                 // Validate locally: a misplaced credential would be sent in the URL path, which proxies log.
-                if (!ChannelRules.IsName(channel)) throw Failure.WrongCall($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
+                if (!ChannelRules.IsValidName(channel)) throw Failure.UsageError($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
                 List<(ChannelField Field, string Value)> given =
                 [
-                    .. (parsed.GetValue(pairs) ?? []).Select(Pair),
-                    .. PairOptions.Read(parsed, fromFile).Select(pair => Read(terminal, FieldOf(pair.Key), pair.Value)),
-                    .. (parsed.GetValue(ask) ?? []).Select(FieldOf).Select(field => (field, Ask(terminal, field))),
+                    .. (parsed.GetValue(pairs) ?? []).Select(ParseSetting),
+                    .. PairOptions.Read(parsed, fromFile).Select(pair => ReadFromFile(terminal, GetField(pair.Key), pair.Value)),
+                    .. (parsed.GetValue(ask) ?? []).Select(GetField).Select(field => (field, Prompt(terminal, field))),
                 ];
                 var before = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
-                var stored = SettingsOf(before);
+                var stored = ReadStoredSettings(before);
                 var values = Apply(stored, given);
                 if (stored.IsEmpty && !values.ContainsKey("type"))
-                    throw Failure.WrongCall(
+                    throw Failure.UsageError(
                             $"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron alert channel list' for the names.");
                 var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
-                session.Say(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
-                ChannelCommands.NoteUnreached(terminal, answer.Value.Unreached);
+                session.PrintMessage(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
+                ChannelCommands.WarnOfUnreachedNodes(terminal, answer.Value.Unreached);
                 if (before?.Status == "failing")
-                        terminal.Note($"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
-                foreach (var unmatched in await UnmatchedFilters.OfJobsAsync(session.Api, Given("jobs"), Given("labels"), cancel))
-                    terminal.Note($"Nothing matches {unmatched} now. Check that it is not mistyped.");
+                        terminal.PrintNote($"Run 'dcron alert channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
+                foreach (var unmatched in await UnmatchedFilters.FindForJobsAsync(session.Api, GivenValues("jobs"), GivenValues("labels"), cancel))
+                    terminal.PrintNote($"Nothing matches {unmatched} now. Check that it is not mistyped.");
 
-                IEnumerable<string> Given(string key) => given.Where(one => one.Field.Key == key && one.Value.Length > 0).Select(one => one.Value);
+                IEnumerable<string> GivenValues(string key) => given.Where(one => one.Field.Key == key && one.Value.Length > 0).Select(one => one.Value);
             })
         { name, pairs, ask, fromFile };
     }
 
-    private static (ChannelField, string) Pair(string text, int index) => text.Split('=', 2) is [var key, var value]
-        ? (FieldOf(key), value)
-        : throw Failure.WrongCall($"Setting {index + 1} must have the form KEY=VALUE.");
+    private static (ChannelField, string) ParseSetting(string text, int index) => text.Split('=', 2) is [var key, var value]
+        ? (GetField(key), value)
+        : throw Failure.UsageError($"Setting {index + 1} must have the form KEY=VALUE.");
 
-    private static ChannelField FieldOf(string key) => ChannelField.Find(key) ?? throw Failure.WrongCall(
-        $"Unknown key{(ChannelRules.IsName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
+    private static ChannelField GetField(string key) => ChannelField.Find(key) ?? throw Failure.UsageError(
+        $"Unknown key{(ChannelRules.IsValidName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
         + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
 
     // An empty value would remove the setting, which only KEY= may do.
-    private static (ChannelField, string) Read(Terminal terminal, ChannelField field, string file) =>
+    private static (ChannelField, string) ReadFromFile(Terminal terminal, ChannelField field, string file) =>
         (field, InputFile.ReadCredential(file, $"The file for {field.Key}", terminal));
 
-    private static string Ask(Terminal terminal, ChannelField field)
+    private static string Prompt(Terminal terminal, ChannelField field)
     {
-        if (!terminal.CanAsk) throw Failure.WrongCall($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
+        if (!terminal.CanPrompt) throw Failure.UsageError($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
         return HiddenLine.Ask(terminal, $"{field.Key}:").Trim() is { Length: > 0 } value
             ? value
-            : throw Failure.WrongCall($"Nothing was entered for {field.Key}. To remove the setting, pass {field.Key}=.");
+            : throw Failure.UsageError($"Nothing was entered for {field.Key}. To remove the setting, pass {field.Key}=.");
     }
 
-    private static ImmutableSortedDictionary<string, string> SettingsOf(ChannelResponse? stored)
+    private static ImmutableSortedDictionary<string, string> ReadStoredSettings(ChannelResponse? stored)
     {
         if (stored?.Settings is not { } document) return ChannelField.NoValues;
         var values = ChannelDocument.Read(document, out var problems);
@@ -93,9 +93,9 @@ internal static class ChannelSet
         var values = stored;
         foreach (var same in given.GroupBy(one => one.Field, one => one.Value))
         {
-            if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List) throw Failure.WrongCall($"{same.Key.Key} is given twice, but takes one value.");
+            if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List) throw Failure.UsageError($"{same.Key.Key} is given twice, but takes one value.");
             if (same.Key.Key is "kinds" or "jobs" && same.Any(value => value.Contains(',')))
-                throw Failure.WrongCall($"Repeat {same.Key.Key}= for each value, without commas.");
+                throw Failure.UsageError($"Repeat {same.Key.Key}= for each value, without commas.");
 
             values = values.SetItem(same.Key.Name, string.Join('\n', same));
         }

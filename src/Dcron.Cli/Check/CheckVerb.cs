@@ -29,20 +29,20 @@ internal static class CheckVerb
             {
                 var check = new FileCheck(parsed.GetValue(kind), session.Terminal);
                 foreach (var path in parsed.GetRequiredValue(files)) check.Read(path);
-                session.Print(json => Write(json, check.Found), check.Found.Select(one => one.File).Distinct(), () =>
+                session.Print(json => Write(json, check.Problems), check.Problems.Select(one => one.File).Distinct(), () =>
                 {
-                    foreach (var found in check.Found) session.Terminal.Out.WriteLine(found);
-                    if (check.Found.Count == 0) session.Terminal.Out.WriteLine($"{Count(check.Files, "file")} checked, no problems");
+                    foreach (var found in check.Problems) session.Terminal.Out.WriteLine(found);
+                    if (check.Problems.Count == 0) session.Terminal.Out.WriteLine($"{Pluralize(check.FileCount, "file")} checked, no problems");
                 });
-                var (errors, warnings) = (check.Found.Count(one => one.IsError), check.Found.Count(one => !one.IsError));
+                var (errors, warnings) = (check.Problems.Count(one => one.IsError), check.Problems.Count(one => !one.IsError));
                 return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
-                    ? throw Failure.Refused($"{Count(errors, "error")} and {Count(warnings, "warning")}", [])
+                    ? throw Failure.Refused($"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}", [])
                     : Task.CompletedTask;
             })
         { files, kind, lenient };
     }
 
-    private static string Count(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
+    private static string Pluralize(int count, string noun) => $"{count} {noun}{(count == 1 ? "" : "s")}";
 
     private static void Write(Utf8JsonWriter json, IEnumerable<FileProblem> problems)
     {

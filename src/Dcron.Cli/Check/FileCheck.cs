@@ -28,11 +28,11 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
 
     public static readonly string[] Kinds = [Jobs, User, System, Container];
 
-    private readonly Dictionary<JobId, string> places = [];
+    private readonly Dictionary<JobId, string> jobLocations = [];
 
-    public List<FileProblem> Found { get; } = [];
+    public List<FileProblem> Problems { get; } = [];
 
-    public int Files { get; private set; }
+    public int FileCount { get; private set; }
 
     /// <exception cref="Failure">A file does not exist or cannot be read.</exception>
     public void Read(string path)
@@ -44,12 +44,12 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
         }
 
         var entries = Directory.GetFileSystemEntries(path).Where(file => !Path.GetFileName(file).StartsWith('.')).Order(StringComparer.Ordinal).ToList();
-        if (entries.Count == 0) throw Failure.WrongCall($"{path} contains no files.");
+        if (entries.Count == 0) throw Failure.UsageError($"{path} contains no files.");
         foreach (var file in entries)
         {
-            if (Directory.Exists(file)) Found.Add(new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument"));
+            if (Directory.Exists(file)) Problems.Add(new FileProblem(file, 1, IsError: false, "a subdirectory is not read; name it as an argument"));
             else if (IsJobFile(file) || CrontabReader.IsCronFileName(Path.GetFileName(file), SystemCron.Detect().Flavor)) ReadFile(file);
-            else Found.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredName));
+            else Problems.Add(new FileProblem(file, 1, IsError: false, CrontabReader.IgnoredFileNameReason));
         }
     }
 
@@ -58,8 +58,8 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
 
     private void ReadFile(string path)
     {
-        Files++;
-        var name = InputFile.NameOf(path);
+        FileCount++;
+        var name = InputFile.DisplayName(path);
         var content = InputFile.ReadBytes(path, terminal);
         if (IsJobFile(path)) CheckJobs(name, content);
         else CheckCrontab(name, content, isInCronD: path != InputFile.StandardInput && new FileInfo(path).Directory?.Name == "cron.d");
@@ -69,13 +69,13 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
     {
         if (content.Length > WatchedFile.MaxBytes)
         {
-            Found.Add(new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB"));
+            Problems.Add(new FileProblem(name, 1, IsError: true, $"a crontab can have at most {WatchedFile.MaxBytes / 1024} KiB"));
             return;
         }
 
         var isSystem = kind is null ? isInCronD || CrontabReader.LooksLikeSystem(Encoding.UTF8.GetString(content)) : kind == System;
         var notes = CrontabReader.Check(content, isRoots: true, isSystem, isStandalone: kind == Container);
-        Found.AddRange(notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message)));
+        Problems.AddRange(notes.Select(note => new FileProblem(name, note.Line, note.Severity == CrontabSeverity.Error, note.Message)));
     }
 
     private void CheckJobs(string name, byte[] content)
@@ -84,23 +84,23 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
         {
             var text = InputFile.Decode(content, name);
             var documents = JobFile.Parse(text, name);
-            var lines = JobFile.IsJson(text, name) ? FieldLines.OfJson(text) : FieldLines.OfYaml(text);
+            var lines = JobFile.IsJson(text, name) ? FieldLines.FromJson(text) : FieldLines.FromYaml(text);
             foreach (var (index, document) in documents.Index())
             {
-                var problems = ProblemsOf(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
-                Found.AddRange(problems.Select(problem => new FileProblem(name, lines.LineOf(index, problem.Field), IsError: true, problem.ToString())));
+                var problems = ValidateDocument(document.Json, $"{name}:{lines.LineOf(index, "name")}", out var job);
+                Problems.AddRange(problems.Select(problem => new FileProblem(name, lines.LineOf(index, problem.Field), IsError: true, problem.ToString())));
                 // Each warning starts with its field name.
-                var warnings = job is null ? [] : JobWarnings.OfSchedule(job.Schedule).AddRange(SecretReferences.Warnings(job.Work));
-                Found.AddRange(warnings.Select(warning => new FileProblem(name, lines.LineOf(index, warning.Split(':')[0]), IsError: false, warning)));
+                var warnings = job is null ? [] : JobWarnings.ForSchedule(job.Schedule).AddRange(SecretReferences.GetWarnings(job.Work));
+                Problems.AddRange(warnings.Select(warning => new FileProblem(name, lines.LineOf(index, warning.Split(':')[0]), IsError: false, warning)));
             }
         }
         catch (Failure unreadable)
         {
-            Found.Add(new FileProblem(name, unreadable.Line ?? 1, IsError: true, unreadable.Message.Replace(name, "the file").TrimEnd('.')));
+            Problems.Add(new FileProblem(name, unreadable.Line ?? 1, IsError: true, unreadable.Message.Replace(name, "the file").TrimEnd('.')));
         }
     }
 
-    private IEnumerable<Problem> ProblemsOf(JsonElement document, string place, out JobDefinition? job)
+    private IEnumerable<Problem> ValidateDocument(JsonElement document, string place, out JobDefinition? job)
     {
         job = null;
         if (document.ValueKind != JsonValueKind.Object) return [new Problem("", "not a job document; expected an object with 'name', 'schedule' and 'work'")];
@@ -108,6 +108,6 @@ internal sealed class FileCheck(string? kind, Terminal terminal)
         if (document.TryGetProperty("calendar", out var calendar))
             return CalendarDocument.TryRead(calendar, null, out _, out var wrong) ? [] : wrong.Select(one => one with { Field = $"calendar.{one.Field}" });
         if (!JobDocument.TryReadExported(document, out job, out _, out var problems)) return problems;
-        return places.TryAdd(job.Name, place) ? [] : [new Problem("name", $"job '{job.Name}' is already defined at {places[job.Name]}")];
+        return jobLocations.TryAdd(job.Name, place) ? [] : [new Problem("name", $"job '{job.Name}' is already defined at {jobLocations[job.Name]}")];
     }
 }

@@ -9,7 +9,7 @@ namespace Dcron.Cli.Cluster;
 
 internal static class ClusterCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "cluster",
         "Inspects, pauses and resumes the cluster, and manages its membership.",
         Show(options),
@@ -18,10 +18,10 @@ internal static class ClusterCommands
         Pause(options),
         Resume(options),
         ResetClock(options),
-        ClusterOrders.Leave(options),
-        ClusterOrders.Down(options),
-        ClusterOrders.DownUnreachable(options),
-        ClusterOrders.Handover(options));
+        MembershipCommands.Leave(options),
+        MembershipCommands.Down(options),
+        MembershipCommands.DownUnreachable(options),
+        MembershipCommands.Handover(options));
 
     private static Verb ResetClock(GlobalOptions options) => new(
         "reset-clock",
@@ -29,7 +29,7 @@ internal static class ClusterCommands
         "dcron cluster reset-clock",
         options,
         async (_, session, cancel) => session.Print(await session.Api.ResetClockAsync(cancel), reset => reset.Jobs, reset =>
-            session.Terminal.Out.WriteLine(reset.Jobs.Count == 0 ? "no job is ahead of the clock" : $"reset {NameList.Some(reset.Jobs)}")));
+            session.Terminal.Out.WriteLine(reset.Jobs.Count == 0 ? "no job is ahead of the clock" : $"reset {NameList.Summarize(reset.Jobs)}")));
 
     private static Verb Show(GlobalOptions options) => new(
         "show",
@@ -48,10 +48,10 @@ internal static class ClusterCommands
         facts.Add("partitions", cluster.Partitions);
         foreach (var pause in cluster.Pauses)
             facts.Add("paused",
-                $"{(pause.Label is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)} (rule {pause.Id})");
+                $"{(pause.Label is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)} (rule {pause.Id})");
         facts.Print(terminal);
         terminal.Out.WriteLine();
-        NodeCommands.GridOf(cluster.Members).Print(terminal);
+        NodeCommands.CreateGrid(cluster.Members).Print(terminal);
     }
 
     private static Verb Pause(GlobalOptions options)
@@ -63,7 +63,7 @@ internal static class ClusterCommands
             "dcron cluster pause --reason 'rack maintenance' --until 4h",
             options,
             async (parsed, session, cancel) =>
-                Say(session, await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel), "paused all jobs"));
+                PrintResult(session, await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel), "paused all jobs"));
         pause.AddTo(verb);
         return verb;
     }
@@ -76,12 +76,12 @@ internal static class ClusterCommands
         async (_, session, cancel) =>
         {
             var answer = await session.Api.ResumeClusterAsync(cancel);
-            Say(session, answer, answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs");
+            PrintResult(session, answer, answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs");
         });
 
-    private static void Say(Session session, Response<PauseResponse> answer, string said)
+    private static void PrintResult(Session session, Response<PauseResponse> answer, string message)
     {
-        session.Say(answer, "all", said);
-        Unreached.Note(session.Terminal, answer.Value.Unreached);
+        session.PrintMessage(answer, "all", message);
+        Unreached.Warn(session.Terminal, answer.Value.Unreached);
     }
 }

@@ -11,7 +11,7 @@ internal static class ClusterStatus
 {
     public static Verb Build(GlobalOptions options)
     {
-        var watching = new Watching();
+        var watching = new WatchOption();
         return new Verb(
             "status",
             "Shows the active scheduler, whether all nodes are reachable and agree on membership, and the journal's write latency.",
@@ -43,31 +43,31 @@ internal static class ClusterStatus
         facts.Add("previous", piped: "before",
             string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
-        facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummaryOf)));
+        facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(SummarizeStall)));
         facts.Add("not up", piped: "away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
-        facts.Add("downed", piped: "taken out", string.Join('\n', TakenOut(cluster)));
+        facts.Add("downed", piped: "taken out", string.Join('\n', DescribeDownedNodes(cluster)));
         facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
-        facts.Add("journal", Journal(cluster));
-        facts.Add("mismatch", piped: "disagree", string.Join('\n', Disagreements(cluster)));
+        facts.Add("journal", DescribeJournalLatency(cluster));
+        facts.Add("mismatch", piped: "disagree", string.Join('\n', DescribeDisagreements(cluster)));
         facts.Add("paused", string.Join('\n',
-            cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)}")));
+            cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Describe(pause)}")));
         facts.Add("warning", string.Join('\n', members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")));
         facts.Print(terminal);
     }
 
-    private static IEnumerable<string> TakenOut(ClusterResponse cluster) =>
+    private static IEnumerable<string> DescribeDownedNodes(ClusterResponse cluster) =>
         from change in (cluster.Membership?.Changes ?? []).Reverse().Where(change => change.Change == "taken-out").Take(3)
         let nodes = string.Join(", ", change.Nodes)
         select $"{nodes} by {change.By} at {change.At.Text()}: {change.Reason}";
 
-    private static string Journal(ClusterResponse cluster)
+    private static string DescribeJournalLatency(ClusterResponse cluster)
     {
         var slowest = cluster.Journals.Max(journal => DurationText.TryParse(journal.LastWrite, out var took) ? took : (TimeSpan?)null);
         return slowest is { } latency ? $"write latency up to {DurationText.Format(latency)}" : "";
     }
 
     // Each scheduler node reports its own view of the members, so a network partition shows here first.
-    private static IEnumerable<string> Disagreements(ClusterResponse cluster)
+    private static IEnumerable<string> DescribeDisagreements(ClusterResponse cluster)
     {
         foreach (var seen in cluster.Seen)
         {
@@ -76,6 +76,6 @@ internal static class ClusterStatus
         }
     }
 
-    private static string SummaryOf(ClusterStall stall) =>
+    private static string SummarizeStall(ClusterStall stall) =>
         new Stall(stall.Node, stall.Cause, default, stall.Detail, [.. stall.Jobs.Select(job => JobId.Of(job))]).Summary;
 }

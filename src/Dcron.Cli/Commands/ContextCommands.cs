@@ -11,7 +11,7 @@ namespace Dcron.Cli.Commands;
 internal static class ContextCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("context", "Manages contexts: named cluster endpoints and their tokens.", List(options), Add(options), Use(options), Remove(options));
+        Noun.Create("context", "Manages contexts: named cluster endpoints and their tokens.", List(options), Add(options), Use(options), Remove(options));
 
     private static Verb List(GlobalOptions options) => new(
         "list",
@@ -24,9 +24,9 @@ internal static class ContextCommands
             session.Print(json => Write(json, file), file.All.Select(each => each.Name), () =>
             {
                 var grid = new Grid("Used", "Name", "Endpoint");
-                foreach (var (name, _) in file.All) grid.Add(name == file.InUse ? "*" : "", name, Shown(file, name));
+                foreach (var (name, _) in file.All) grid.Add(name == file.CurrentName ? "*" : "", name, FormatEndpoints(file, name));
                 if (grid.Count > 0) grid.Print(session.Terminal);
-                else session.Terminal.Note("No contexts. Add one with 'dcron context add NAME URL'.");
+                else session.Terminal.PrintNote("No contexts. Add one with 'dcron context add NAME URL'.");
             });
             return Task.CompletedTask;
         });
@@ -49,15 +49,15 @@ internal static class ContextCommands
             {
                 var (wanted, urls) = (parsed.GetRequiredValue(name), parsed.GetRequiredValue(endpoint));
                 if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-                    throw Failure.WrongCall($"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'.");
-                foreach (var url in urls) GlobalOptions.AddressOf(url, "the address");
+                    throw Failure.UsageError($"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'.");
+                foreach (var url in urls) GlobalOptions.ParseNodeUrl(url, "the address");
                 var file = Open(session.Terminal);
-                file.Set(wanted, urls, parsed.GetValue(token) is { } from ? TokenIn(from, session.Terminal) : null);
-                if (file.InUse is null) file.Use(wanted);
+                file.Set(wanted, urls, parsed.GetValue(token) is { } from ? ReadTokenFile(from, session.Terminal) : null);
+                if (file.CurrentName is null) file.Use(wanted);
                 file.Save();
                 Print(
                     session, file, wanted,
-                    file.InUse == wanted ? $"added {wanted} (current context)" : $"added {wanted}; switch to it with 'dcron context use {wanted}'");
+                    file.CurrentName == wanted ? $"added {wanted} (current context)" : $"added {wanted}; switch to it with 'dcron context use {wanted}'");
                 return Task.CompletedTask;
             })
         { name, endpoint, token };
@@ -73,12 +73,12 @@ internal static class ContextCommands
             options,
             (parsed, session, _) =>
             {
-                var (file, wanted) = Known(session.Terminal, parsed.GetRequiredValue(name));
+                var (file, wanted) = RequireContext(session.Terminal, parsed.GetRequiredValue(name));
                 file.Use(wanted);
                 file.Save();
-                Print(session, file, wanted, $"using {wanted} ({Shown(file, wanted)})");
+                Print(session, file, wanted, $"using {wanted} ({FormatEndpoints(file, wanted)})");
                 if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 })
-                    session.Terminal.Note($"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context.");
+                    session.Terminal.PrintNote($"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context.");
                 return Task.CompletedTask;
             })
         { name };
@@ -94,7 +94,7 @@ internal static class ContextCommands
             options,
             (parsed, session, _) =>
             {
-                var (file, wanted) = Known(session.Terminal, parsed.GetRequiredValue(name));
+                var (file, wanted) = RequireContext(session.Terminal, parsed.GetRequiredValue(name));
                 Print(session, file, wanted, $"removed {wanted}");
                 file.Remove(wanted);
                 file.Save();
@@ -105,25 +105,25 @@ internal static class ContextCommands
 
     /// <summary>Opens the context file, which must contain the named context.</summary>
     /// <exception cref="Failure">There is no such context.</exception>
-    public static ContextFile FileWith(Terminal terminal, string name) => Known(terminal, name).File;
+    public static ContextFile OpenWithContext(Terminal terminal, string name) => RequireContext(terminal, name).File;
 
-    private static string Shown(ContextFile file, string name) => string.Join(' ', file.EndpointsOf(name).Select(Shown));
+    private static string FormatEndpoints(ContextFile file, string name) => string.Join(' ', file.GetEndpoints(name).Select(RemoveUserInfo));
 
     // The URL may contain a password.
-    private static string Shown(string endpoint) =>
+    private static string RemoveUserInfo(string endpoint) =>
         Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0 ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal) : endpoint;
 
-    private static string TokenIn(string file, Terminal terminal)
+    private static string ReadTokenFile(string file, Terminal terminal)
     {
         var token = InputFile.ReadCredential(file, "The token file", terminal).Trim();
-        if (ServerTrust.IsOfDcron(token)) ServerTrust.FingerprintIn(token);
+        if (ServerTrust.IsDcronToken(token)) ServerTrust.ReadFingerprint(token);
         return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
             ? token
-            : throw Failure.WrongCall("The token file must contain only a token.");
+            : throw Failure.UsageError("The token file must contain only a token.");
     }
 
-    private static void Print(Session session, ContextFile file, string name, string said) =>
-        session.Print(json => Write(json, file, name), [name], () => session.Terminal.Out.WriteLine(said));
+    private static void Print(Session session, ContextFile file, string name, string message) =>
+        session.Print(json => Write(json, file, name), [name], () => session.Terminal.Out.WriteLine(message));
 
     private static Argument<string> NameArgument(GlobalOptions options)
     {
@@ -132,18 +132,18 @@ internal static class ContextCommands
         return name;
     }
 
-    private static (ContextFile File, string Name) Known(Terminal terminal, string name)
+    private static (ContextFile File, string Name) RequireContext(Terminal terminal, string name)
     {
         var file = Open(terminal);
-        if (file.EndpointOf(name) is not null) return (file, name);
+        if (file.FindEndpoint(name) is not null) return (file, name);
         var others = string.Join(", ", file.All.Select(each => each.Name));
-        throw Failure.WrongCall(
+        throw Failure.UsageError(
             $"Context '{name}' not found.{(others.Length > 0 ? $" Available contexts: {others}." : "")} Add it with 'dcron context add {name} URL'.");
     }
 
     public static ContextFile Open(Terminal terminal) =>
         ContextFile.Find(terminal)
-        ?? throw Failure.WrongCall("Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
+        ?? throw Failure.UsageError("Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
 
     private static void Write(Utf8JsonWriter json, ContextFile file)
     {
@@ -156,16 +156,16 @@ internal static class ContextCommands
     {
         json.WriteStartObject();
         json.WriteString("name", name);
-        json.WriteString("endpoint", Shown(file.EndpointOf(name)!));
-        if (file.EndpointsOf(name) is { Count: > 1 } all)
+        json.WriteString("endpoint", RemoveUserInfo(file.FindEndpoint(name)!));
+        if (file.GetEndpoints(name) is { Count: > 1 } all)
         {
             json.WriteStartArray("endpoints");
-            foreach (var url in all) json.WriteStringValue(Shown(url));
+            foreach (var url in all) json.WriteStringValue(RemoveUserInfo(url));
             json.WriteEndArray();
         }
 
-        json.WriteBoolean("inUse", name == file.InUse);
-        json.WriteBoolean("hasToken", file.TokenOf(name) is not null);
+        json.WriteBoolean("inUse", name == file.CurrentName);
+        json.WriteBoolean("hasToken", file.FindToken(name) is not null);
         json.WriteEndObject();
     }
 }

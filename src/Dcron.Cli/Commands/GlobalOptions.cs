@@ -41,16 +41,16 @@ internal sealed class GlobalOptions(Terminal terminal)
     };
 
     /// <param name="endpoints">The URLs to connect to. If null, they come from the options, environment or current context.</param>
-    /// <param name="itsToken">The token for those URLs. If null, it comes from the environment.</param>
+    /// <param name="endpointToken">The token for those URLs. If null, it comes from the environment.</param>
     /// <exception cref="Failure">An option has an invalid value.</exception>
-    public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? itsToken = null)
+    public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? endpointToken = null)
     {
         if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
-            throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s.");
+            throw Failure.UsageError($"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s.");
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
         return new Session(Terminal, form, () => new DcronApiClient(new ApiConnection(
-            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))],
-            timeout, Failure.Of)
+            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => CreateEndpoint(ParseNodeUrl(url, "the address"), endpointToken ?? EnvironmentToken))],
+            timeout, Failure.FromApiException)
         {
             // All requests of one command count as a single change.
             ChangeKey = Guid.NewGuid().ToString("n"),
@@ -59,39 +59,39 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     /// <param name="from">The origin of the text, for the error message.</param>
     /// <exception cref="Failure">The text is not a valid node URL.</exception>
-    public static Uri AddressOf(string text, string from)
+    public static Uri ParseNodeUrl(string text, string from)
     {
         if (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.Query.Length == 0)
             return uri.AbsolutePath.EndsWith('/') ? uri : new Uri(uri.AbsoluteUri + "/");
-        throw Failure.WrongCall($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
+        throw Failure.UsageError($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
     }
 
-    private string? Token => Terminal.Variable(TokenVariable)?.Trim();
+    private string? EnvironmentToken => Terminal.Variable(TokenVariable)?.Trim();
 
     // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
-        var (context, token) = (parsed.GetValue(Context), Token);
+        var (context, token) = (parsed.GetValue(Context), EnvironmentToken);
         if (parsed.GetValue(Endpoint) is { } given)
-            return context is null ? AtAddress(AddressOf(given, "--endpoint")) : [At(AddressOf(given, "--endpoint"), TokenOf(context))];
-        if (context is not null) return InContext(context, TokenOf(context));
-        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable) return AtAddress(AddressOf(variable, EndpointVariable));
-        if (ContextFile.Find(Terminal)?.InUse is { } used) return InContext(used, ServerTrust.IsOfDcron(token) ? token : TokenOf(used));
-        return [At(new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.FingerprintIn(token) is null ? "http" : "https" }.Uri, token)];
+            return context is null ? GetAddressEndpoints(ParseNodeUrl(given, "--endpoint")) : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
+        if (context is not null) return GetContextEndpoints(context, FindContextToken(context));
+        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable) return GetAddressEndpoints(ParseNodeUrl(variable, EndpointVariable));
+        if (ContextFile.Find(Terminal)?.CurrentName is { } used) return GetContextEndpoints(used, ServerTrust.IsDcronToken(token) ? token : FindContextToken(used));
+        return [CreateEndpoint(new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.ReadFingerprint(token) is null ? "http" : "https" }.Uri, token)];
     }
 
     // Without DCRON_TOKEN, the current context's token is sent, but only to a verified API node of that cluster.
-    private List<ApiEndpoint> AtAddress(Uri address) =>
-        Token is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" } && ClusterTokenInUse() is { } token
-            ? [new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }), At(address, token: null)]
-            : [At(address, Token)];
+    private List<ApiEndpoint> GetAddressEndpoints(Uri address) =>
+        EnvironmentToken is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" } && FindCurrentClusterToken() is { } token
+            ? [new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }), CreateEndpoint(address, token: null)]
+            : [CreateEndpoint(address, EnvironmentToken)];
 
-    private string? ClusterTokenInUse()
+    private string? FindCurrentClusterToken()
     {
         try
         {
-            var token = ContextFile.Find(Terminal) is { InUse: { } used } file ? file.TokenOf(used) : null;
-            return ServerTrust.FingerprintIn(token) is null ? null : token;
+            var token = ContextFile.Find(Terminal) is { CurrentName: { } used } file ? file.FindToken(used) : null;
+            return ServerTrust.ReadFingerprint(token) is null ? null : token;
         }
         catch (Failure)
         {
@@ -100,12 +100,12 @@ internal sealed class GlobalOptions(Terminal terminal)
         }
     }
 
-    private List<ApiEndpoint> InContext(string name, string? token) =>
-        [.. ContextCommands.FileWith(Terminal, name).EndpointsOf(name).Select(url => At(AddressOf(url, $"context {name}"), token))];
+    private List<ApiEndpoint> GetContextEndpoints(string name, string? token) =>
+        [.. ContextCommands.OpenWithContext(Terminal, name).GetEndpoints(name).Select(url => CreateEndpoint(ParseNodeUrl(url, $"context {name}"), token))];
 
-    private string? TokenOf(string context) => ContextCommands.FileWith(Terminal, context).TokenOf(context) ?? (ServerTrust.IsOfDcron(Token) ? Token : null);
+    private string? FindContextToken(string context) => ContextCommands.OpenWithContext(Terminal, context).FindToken(context) ?? (ServerTrust.IsDcronToken(EnvironmentToken) ? EnvironmentToken : null);
 
-    private ApiEndpoint At(Uri address, string? token) => new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
+    private ApiEndpoint CreateEndpoint(Uri address, string? token) => new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
 
     private static Option<string> OutputOption()
     {

@@ -14,12 +14,12 @@ internal static class JobFile
     public sealed record Document(string Place, JsonElement Json);
 
     /// <exception cref="Failure">The text is neither JSON nor YAML, or contains no document.</exception>
-    public static IReadOnlyList<Document> Parse(string text, string name, string what = "job document")
+    public static IReadOnlyList<Document> Parse(string text, string name, string documentKind = "job document")
     {
         // The YAML parser accepts most JSON, but the JSON parser gives better error messages.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
         var documents = roots.SelectMany(Flatten).Select((json, i) => (Json: json, Number: i + 1)).ToList();
-        if (documents.Count == 0) throw Failure.WrongCall($"{name} contains no {what}.");
+        if (documents.Count == 0) throw Failure.UsageError($"{name} contains no {documentKind}.");
         return [.. documents.Select(d => new Document(documents.Count == 1 ? name : $"{name}, document {d.Number}", d.Json))];
     }
 
@@ -43,7 +43,7 @@ internal static class JobFile
         {
             var message = e.Message.Split(" LineNumber:")[0].TrimEnd('.');
             var line = (int?)e.LineNumber + 1;
-            throw new Failure(ExitCode.WrongCall, $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.", []) { Line = line };
+            throw new Failure(ExitCode.UsageError, $"{name} is not valid JSON: line {line}, column {e.BytePositionInLine + 1}: {message}.", []) { Line = line };
         }
     }
 
@@ -55,7 +55,7 @@ internal static class JobFile
         }
         catch (UnreadableYamlException e)
         {
-            throw new Failure(ExitCode.WrongCall, $"{name} is not valid YAML: {e.Message}.", []) { Line = e.Line };
+            throw new Failure(ExitCode.UsageError, $"{name} is not valid YAML: {e.Message}.", []) { Line = e.Line };
         }
     }
 

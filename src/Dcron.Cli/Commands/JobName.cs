@@ -19,14 +19,14 @@ internal static class JobName
     public static Argument<string> Argument(GlobalOptions options, string name = "NAME") =>
         new JobArgument<string>(name) { Description = "Job name." }.Suggest(options, Suggestions.JobsAsync);
 
-    public static Argument<string[]> Several(GlobalOptions options, ArgumentArity arity) =>
+    public static Argument<string[]> ListArgument(GlobalOptions options, ArgumentArity arity) =>
         new JobArgument<string[]>("NAME") { Description = "Job names.", Arity = arity }.Suggest(options, Suggestions.JobsAsync);
 
     /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
-    public static string Checked(string name) =>
+    public static string Validate(string name) =>
         JobId.TryOf(name, out var job)
             ? job.Value
-            : throw Failure.WrongCall($"'{name}' is not a valid job name. A name must be {JobId.WhyNot(name)}.");
+            : throw Failure.UsageError($"'{name}' is not a valid job name. A name must be {JobId.WhyInvalid(name)}.");
 
     /// <summary>Expands the short name of a watched job, which lacks the hash, unless a job has exactly that name.</summary>
     /// <exception cref="Failure">The name is invalid or matches several watched jobs.</exception>
@@ -34,7 +34,7 @@ internal static class JobName
     {
         try
         {
-            await session.Api.GetJobAsync(Checked(name), cancel);
+            await session.Api.GetJobAsync(Validate(name), cancel);
             return name;
         }
         catch (Failure failure) when (failure.Status is not null)
@@ -44,17 +44,17 @@ internal static class JobName
         }
 
         var found = await session.Api.ListJobsAsync(new JobFilter(Search: name), cancel: cancel).Select(job => new JobOutline(job.Json))
-            .Where(job => job.Crontab is not null && WatchedNames.ShortOf(job.Name) == name).ToListAsync(cancel);
+            .Where(job => job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name).ToListAsync(cancel);
         return found.Count <= 1 ? found.FirstOrDefault()?.Name ?? name : throw Failure.Refused(
             $"Several crontab lines are named '{name}'. Use the full name:",
-            [.. found.Take(MaxListed).Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Some([.. job.Crontab.Nodes])})")]);
+            [.. found.Take(MaxListed).Select(job => $"{job.Name} ({job.Crontab!.Location} on {NameList.Summarize([.. job.Crontab.Nodes])})")]);
     }
 
     /// <summary>Resolves names and removes duplicates. No request is sent unless every name is valid.</summary>
     public static async Task<List<string>> ResolveAllAsync(IEnumerable<string> names, Session session, CancellationToken cancel)
     {
         var resolved = new List<string>();
-        foreach (var name in names.Select(Checked).ToList()) resolved.Add(await ResolveAsync(name, session, cancel));
+        foreach (var name in names.Select(Validate).ToList()) resolved.Add(await ResolveAsync(name, session, cancel));
         return [.. resolved.Distinct(StringComparer.Ordinal)];
     }
 
@@ -74,7 +74,7 @@ internal static class JobName
     }
 
     /// <summary>Warns on standard error if the job does not exist. Used for filters, where that is not an error.</summary>
-    public static async Task NoteIfMissingAsync(string name, Session session, CancellationToken cancel)
+    public static async Task WarnIfMissingAsync(string name, Session session, CancellationToken cancel)
     {
         try
         {
@@ -85,7 +85,7 @@ internal static class JobName
             // The command itself has succeeded.
             if (failure.Status != 404) return;
             var similar = await FindSimilarAsync(name, session, cancel);
-            session.Terminal.Note($"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}");
+            session.Terminal.PrintNote($"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}");
         }
     }
 
@@ -114,7 +114,7 @@ internal static class JobName
         try
         {
             return await session.Api.ListDeletedJobsAsync(either.Token).Select(job => new JobOutline(job.Value.Definition))
-                .AnyAsync(job => job.Name == name || (job.Crontab is not null && WatchedNames.ShortOf(job.Name) == name), either.Token);
+                .AnyAsync(job => job.Name == name || (job.Crontab is not null && WatchedNames.GetShortName(job.Name) == name), either.Token);
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {

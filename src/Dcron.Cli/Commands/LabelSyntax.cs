@@ -24,7 +24,7 @@ internal static class LabelSyntax
             if (!JobLabel.TryParse(text, out var label) || !LooksLikeSelector(label)) continue;
             if (!isRepeatable && !await MatchesNothingAsync(session, text, cancel)) continue;
             var remedy = isRepeatable ? " Repeat --label for several labels." : "";
-            session.Terminal.Note($"Warning: {Rule} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}");
+            session.Terminal.PrintNote($"Warning: {Rule} '{text}' means the label '{label.Name}' with the value '{label.Value}'.{remedy}");
         }
     }
 

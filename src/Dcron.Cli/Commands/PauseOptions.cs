@@ -26,9 +26,9 @@ internal sealed class PauseOptions
         return new(why, by, TimeText.Read("--until", parsed.GetValue(until), terminal, ahead: true));
     }
 
-    public static string Line(PauseResponse pause) => Line(pause.At, pause.Until, pause.By, pause.Reason);
+    public static string Describe(PauseResponse pause) => Describe(pause.At, pause.Until, pause.By, pause.Reason);
 
     /// <summary>Describes a pause or a drain in one line.</summary>
-    public static string Line(DateTimeOffset at, DateTimeOffset? until, string by, string reason) =>
+    public static string Describe(DateTimeOffset at, DateTimeOffset? until, string by, string reason) =>
         $"since {at.Text()}{(until is { } end ? $" until {end.Text()}" : "")}{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}";
 }

@@ -17,5 +17,5 @@ internal sealed class ReasonOptions
         verb.Add(by);
     }
 
-    public OperationReason Read(ParseResult parsed, Terminal terminal) => new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.Account);
+    public OperationReason Read(ParseResult parsed, Terminal terminal) => new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.UserName);
 }

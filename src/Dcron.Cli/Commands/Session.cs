@@ -11,19 +11,19 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     // Created lazily, so that offline commands do not need a valid endpoint.
     private DcronApiClient? api;
 
-    private object? connecting;
+    private object? connectLock;
     private bool hasPrinted;
 
     public Terminal Terminal { get; } = terminal;
 
     /// <summary>Parallel requests must share one connection, because its key makes them one change for undo.</summary>
-    public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connecting, connect);
+    public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connectLock, connect);
 
     /// <summary>True if the output format is the table format rather than a machine-readable one.</summary>
-    public bool ForPeople { get; } = form == OutputForm.Table;
+    public bool IsHumanReadable { get; } = form == OutputForm.Table;
 
     /// <summary>A view of this session that prints to another terminal. Do not dispose it.</summary>
-    public Session On(Terminal other) => new(other, form, () => Api);
+    public Session WithTerminal(Terminal other) => new(other, form, () => Api);
 
     /// <param name="names">The names to print for <c>--output name</c>.</param>
     /// <param name="table">Prints the human-readable form.</param>
@@ -55,7 +55,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         Print(answer.Json, form == OutputForm.Name ? names(answer.Value) : [], () => table(answer.Value));
 
     /// <summary>Prints a response whose human-readable form is a single line.</summary>
-    public void Say<T>(Response<T> answer, string name, string line) where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
+    public void PrintMessage<T>(Response<T> answer, string name, string line) where T : class => Print(answer.Json, [name], () => Terminal.Out.WriteLine(line));
 
     /// <summary>Prints several responses, or the items of one response, as an array.</summary>
     public void PrintAll<T>(IReadOnlyList<Response<T>> items, IEnumerable<string> names, Action<List<T>> table) where T : class => Print(
@@ -70,7 +70,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
 
     /// <summary>Prints locally built JSON like a server response.</summary>
     public void Print(Action<Utf8JsonWriter> answer, IEnumerable<string> names, Action table) =>
-        Print(ForPeople ? default : JsonOutput.Element(answer), names, table);
+        Print(IsHumanReadable ? default : JsonOutput.BuildElement(answer), names, table);
 
     /// <summary>Prints a list as it arrives.</summary>
     public Task PrintListAsync<T>(IAsyncEnumerable<Response<T>> items, Func<T, string> name, Func<Task> table) where T : class =>
@@ -111,7 +111,7 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
             yield return item;
         }
 
-        if (isEmpty) Terminal.Note(note);
+        if (isEmpty) Terminal.PrintNote(note);
     }
 
     public void Dispose() => api?.Dispose();

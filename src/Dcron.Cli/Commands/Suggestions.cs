@@ -9,7 +9,7 @@ namespace Dcron.Cli.Commands;
 internal static class Suggestions
 {
     // Kept short, or the tab key seems unresponsive.
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan CompletionTimeout = TimeSpan.FromSeconds(2);
 
     /// <param name="typed">The prefix typed so far.</param>
     public delegate Task<IEnumerable<string>> Source(DcronApiClient api, string typed, CancellationToken cancel);
@@ -19,7 +19,7 @@ internal static class Suggestions
     {
         // Otherwise the help prints the suggestions in place of the name.
         argument.HelpName ??= argument.Name;
-        argument.CompletionSources.Add(context => Names(context, options, source));
+        argument.CompletionSources.Add(context => FetchSuggestions(context, options, source));
         return argument;
     }
 
@@ -31,13 +31,13 @@ internal static class Suggestions
         (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name);
 
     // The library's completion API is synchronous. Blocking is harmless, because the process does nothing else.
-    private static IEnumerable<string> Names(CompletionContext context, GlobalOptions options, Source source)
+    private static IEnumerable<string> FetchSuggestions(CompletionContext context, GlobalOptions options, Source source)
     {
         try
         {
             using var session = options.Open(context.ParseResult);
-            using var patience = new CancellationTokenSource(Patience);
-            return [.. source(session.Api, context.WordToComplete, patience.Token).GetAwaiter().GetResult()];
+            using var timeout = new CancellationTokenSource(CompletionTimeout);
+            return [.. source(session.Api, context.WordToComplete, timeout.Token).GetAwaiter().GetResult()];
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {

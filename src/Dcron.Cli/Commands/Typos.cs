@@ -16,7 +16,7 @@ internal static class Typos
         }
 
         if (typed.EndsWith('y') && typed[..^1] + "ies" is var plural && candidates.Contains(plural)) return plural;
-        if (NearestWord.Of(typed, candidates) is { } nearest) return nearest;
+        if (NearestWord.Find(typed, candidates) is { } nearest) return nearest;
         return typed.Length >= ShortestPrefix && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
             ? only
             : null;

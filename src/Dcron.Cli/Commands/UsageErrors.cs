@@ -11,15 +11,15 @@ internal static class UsageErrors
     /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
     public static void Check(ParseResult parsed)
     {
-        if (parsed.Action is ParseErrorAction || (parsed.Action is Help && UnknownCommand(parsed) is not null)) throw Of(parsed, Describe(parsed));
-        if (FindUnknownOption(parsed) is { } unknown) throw Of(parsed, UnknownOption(parsed, unknown));
+        if (parsed.Action is ParseErrorAction || (parsed.Action is Help && FindUnknownCommand(parsed) is not null)) throw CreateFailure(parsed, Describe(parsed));
+        if (FindUnknownOption(parsed) is { } unknown) throw CreateFailure(parsed, DescribeUnknownOption(parsed, unknown));
     }
 
-    public static Failure Of(ParseResult parsed, string message) =>
-        Failure.WrongCall($"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{PathOf(parsed)} --help' for usage.");
+    public static Failure CreateFailure(ParseResult parsed, string message) =>
+        Failure.UsageError($"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{GetCommandPath(parsed)} --help' for usage.");
 
     /// <summary>The values of an argument that were given before <c>--</c>. The argument must be the command's last.</summary>
-    public static IEnumerable<string> BeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
+    public static IEnumerable<string> GetValuesBeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
         (parsed.GetValue(argument) ?? []).SkipLast(parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count());
 
     /// <summary>For commands that pass the words after <c>--</c> on to a job, where a misread word would run something unintended.</summary>
@@ -30,10 +30,10 @@ internal static class UsageErrors
         foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
         {
             if (option.Type == TokenType.Option && value.Type == TokenType.Argument && value.Value.StartsWith("--", StringComparison.Ordinal))
-                throw Of(parsed, $"Option '{option.Value}' requires a value, but is followed by '{WithoutValue(value.Value)}'");
+                throw CreateFailure(parsed, $"Option '{option.Value}' requires a value, but is followed by '{RedactValue(value.Value)}'");
         }
 
-        if (BeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw Of(parsed, $"Unexpected argument '{WithoutValue(stray)}'. {hint}");
+        if (GetValuesBeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw CreateFailure(parsed, $"Unexpected argument '{RedactValue(stray)}'. {hint}");
     }
 
     private static string Describe(ParseResult parsed)
@@ -42,23 +42,23 @@ internal static class UsageErrors
         var available = command is RootCommand
             ? "status, job, run, logs, why, report, alert, and more in 'dcron help all'"
             : string.Join(", ", command.Subcommands.Where(child => !child.Hidden).Select(child => child.Name));
-        if (UnknownCommand(parsed) is { } unknown)
+        if (FindUnknownCommand(parsed) is { } unknown)
         {
-            var hint = SimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
-            return $"Unknown command '{WithoutValue(unknown)}' for '{PathOf(parsed)}'. {hint}";
+            var hint = FindSimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
+            return $"Unknown command '{RedactValue(unknown)}' for '{GetCommandPath(parsed)}'. {hint}";
         }
 
-        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{PathOf(parsed)}' requires a command: {available}";
+        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{GetCommandPath(parsed)}' requires a command: {available}";
         return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
-            ? UnknownOption(parsed, first)
+            ? DescribeUnknownOption(parsed, first)
             : parsed.UnmatchedTokens.Aggregate(
-                string.Join(' ', parsed.Errors.Select(Reword).Distinct()), (text, token) => text.Replace($"'{token}'", $"'{WithoutValue(token)}'"));
+                string.Join(' ', parsed.Errors.Select(RewordError).Distinct()), (text, token) => text.Replace($"'{token}'", $"'{RedactValue(token)}'"));
     }
 
-    private static string? UnknownCommand(ParseResult parsed) =>
+    private static string? FindUnknownCommand(ParseResult parsed) =>
         parsed.CommandResult.Command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
 
-    private static string Reword(ParseError error)
+    private static string RewordError(ParseError error)
     {
         if ((error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult) is { IdentifierToken.Value: var typed } given)
         {
@@ -74,7 +74,7 @@ internal static class UsageErrors
     }
 
     // A correctly spelled command may be at the wrong level, as in 'dcron job logs' or 'dcron ls'.
-    private static string? SimilarCommand(ParseResult parsed, string typed)
+    private static string? FindSimilarCommand(ParseResult parsed, string typed)
     {
         var (root, command) = (parsed.RootCommandResult.Command, parsed.CommandResult.Command);
         if (command == root && typed is ("service" or "init" or "join")) return $"dcrond {typed}";
@@ -94,14 +94,14 @@ internal static class UsageErrors
 
         return Typos.Closest(typed, [.. command.Subcommands.Select(child => child.Name)]) is not { } similar ? null
             : command == root && similar is ("silence" or "channel") ? $"dcron alert {similar}"
-            : $"{PathOf(parsed)} {similar}";
+            : $"{GetCommandPath(parsed)} {similar}";
     }
 
-    private static string UnknownOption(ParseResult parsed, string typed)
+    private static string DescribeUnknownOption(ParseResult parsed, string typed)
     {
         var known = parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(option => option.Recursive));
         var similar = Typos.Closest(typed.Split('=')[0].TrimStart('-'), [.. known.Select(option => option.Name.TrimStart('-'))]);
-        return $"Unknown option '{WithoutValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
+        return $"Unknown option '{RedactValue(typed)}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
     }
 
     // The parser treats an unknown option as an argument, so 'job delete a --dry-run' would delete a. However, '-backup' is a valid job name.
@@ -122,13 +122,13 @@ internal static class UsageErrors
     }
 
     // A misplaced word may be a credential, as in --url=URL or a bare URL. Errors end up in the logs of CI systems.
-    private static string WithoutValue(string word) => word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
+    private static string RedactValue(string word) => word.IndexOfAny(['=', ':']) is >= 0 and var at && at < word.Length - 1 ? word[..(at + 1)] + "..." : word;
 
     private static bool LooksLikeOption(string word) => word is ['-', '-', _, ..] or ['-', >= 'A'];
 
-    private static string PathOf(ParseResult parsed) => string.Join(' ', Path(parsed.CommandResult).Reverse());
+    private static string GetCommandPath(ParseResult parsed) => string.Join(' ', GetNamesUpToRoot(parsed.CommandResult).Reverse());
 
-    private static IEnumerable<string> Path(CommandResult result)
+    private static IEnumerable<string> GetNamesUpToRoot(CommandResult result)
     {
         for (var at = result; at is not null; at = at.Parent as CommandResult)
             yield return at.Command is RootCommand ? "dcron" : at.Command.Name;

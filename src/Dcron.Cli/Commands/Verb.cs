@@ -6,7 +6,7 @@ namespace Dcron.Cli.Commands;
 /// <summary>An executable command, with a usage example for <c>--help</c>.</summary>
 internal sealed class Verb : Command
 {
-    public Verb(string name, string description, string example, GlobalOptions options, Func<ParseResult, Session, CancellationToken, Task> act)
+    public Verb(string name, string description, string example, GlobalOptions options, Func<ParseResult, Session, CancellationToken, Task> action)
         : base(name, description)
     {
         Example = example;
@@ -14,11 +14,11 @@ internal sealed class Verb : Command
         {
             var session = options.Open(parsed);
             // Skip disposal in the real process: it runs code that is not precompiled, and exiting closes the connections anyway.
-            using var owned = options.Terminal.IsOfProcess ? null : session;
+            using var owned = options.Terminal.IsRealProcess ? null : session;
             try
             {
                 await LabelSyntax.WarnAsync(parsed, session, cancel);
-                await act(parsed, session, cancel);
+                await action(parsed, session, cancel);
                 return 0;
             }
             catch (Failure failure) when (failure.Status == 404)
@@ -35,7 +35,7 @@ internal sealed class Verb : Command
 /// <summary>Builds command groups, such as <c>dcron job</c>.</summary>
 internal static class Noun
 {
-    public static Command Of(string name, string description, params ReadOnlySpan<Command> verbs)
+    public static Command Create(string name, string description, params ReadOnlySpan<Command> verbs)
     {
         var noun = new Command(name, description);
         foreach (var verb in verbs) noun.Add(verb);
@@ -43,7 +43,7 @@ internal static class Noun
     }
 
     /// <summary>Marks a command as a legacy spelling. It keeps working, but only <c>dcron help all</c> lists it.</summary>
-    public static Command AsDuplicate(this Command command)
+    public static Command AsLegacyAlias(this Command command)
     {
         command.Hidden = true;
         return command;

@@ -8,13 +8,13 @@ namespace Dcron.Cli.Contexts;
 /// <summary>The user's named clusters, stored in an owner-only file in their configuration directory.</summary>
 internal sealed class ContextFile
 {
-    private const string Current = "current";
-    private const string Contexts = "contexts";
-    private const string Endpoint = "endpoint";
-    private const string Endpoints = "endpoints";
-    private const string Token = "token";
+    private const string CurrentKey = "current";
+    private const string ContextsKey = "contexts";
+    private const string EndpointKey = "endpoint";
+    private const string EndpointsKey = "endpoints";
+    private const string TokenKey = "token";
 
-    private static readonly JsonSerializerOptions Readable = new() { WriteIndented = true };
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
 
     // The full document is kept, to preserve fields written by a newer dcron.
     private readonly JsonObject root;
@@ -22,24 +22,24 @@ internal sealed class ContextFile
     private ContextFile(string path, JsonObject root)
     {
         (Path, this.root) = (path, root);
-        if (root[Contexts] is not JsonObject) root[Contexts] = new JsonObject();
+        if (root[ContextsKey] is not JsonObject) root[ContextsKey] = new JsonObject();
     }
 
     public string Path { get; }
 
     public IReadOnlyList<(string Name, string Endpoint)> All =>
-        [.. Named.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => (each.Key, each.Value?[Endpoint]?.ToString() ?? ""))];
+        [.. ContextsByName.OrderBy(each => each.Key, StringComparer.Ordinal).Select(each => (each.Key, each.Value?[EndpointKey]?.ToString() ?? ""))];
 
     /// <summary>Null if no context is selected.</summary>
-    public string? InUse => root[Current]?.ToString();
+    public string? CurrentName => root[CurrentKey]?.ToString();
 
-    private JsonObject Named => (JsonObject)root[Contexts]!;
+    private JsonObject ContextsByName => (JsonObject)root[ContextsKey]!;
 
     /// <summary>The current user's context file. Null if the environment defines no configuration directory.</summary>
     /// <exception cref="Failure">The file cannot be read or is corrupt.</exception>
     public static ContextFile? Find(Terminal terminal)
     {
-        if (Folder(terminal) is not { } folder) return null;
+        if (FindConfigDirectory(terminal) is not { } folder) return null;
         var path = System.IO.Path.Combine(folder, "dcron", "contexts.json");
         if (!File.Exists(path)) return new ContextFile(path, []);
         try
@@ -48,41 +48,41 @@ internal sealed class ContextFile
         }
         catch (JsonException)
         {
-            throw Failure.WrongCall($"{path} is corrupt. Fix or delete it, or use --endpoint.");
+            throw Failure.UsageError($"{path} is corrupt. Fix or delete it, or use --endpoint.");
         }
     }
 
     /// <summary>The context's first URL. Null if the context does not exist.</summary>
-    public string? EndpointOf(string name) => Named[name]?[Endpoint]?.ToString();
+    public string? FindEndpoint(string name) => ContextsByName[name]?[EndpointKey]?.ToString();
 
     /// <summary>The context's URLs in the order in which they are tried. Empty if the context does not exist.</summary>
-    public IReadOnlyList<string> EndpointsOf(string name)
+    public IReadOnlyList<string> GetEndpoints(string name)
     {
-        if (EndpointOf(name) is not { } first) return [];
-        List<string> all = Named[name]![Endpoints] is JsonArray list ? [.. list.Select(url => url?.ToString() ?? "")] : [];
+        if (FindEndpoint(name) is not { } first) return [];
+        List<string> all = ContextsByName[name]![EndpointsKey] is JsonArray list ? [.. list.Select(url => url?.ToString() ?? "")] : [];
         // An older dcron updates only the first URL, possibly to another cluster's. The list is then stale.
         return all.FirstOrDefault() == first ? all : [first];
     }
 
     /// <summary>The token for the cluster or its proxy. Null if the context has none.</summary>
-    public string? TokenOf(string name) => Named[name]?[Token]?.ToString();
+    public string? FindToken(string name) => ContextsByName[name]?[TokenKey]?.ToString();
 
     /// <param name="token">If null, the existing token is kept.</param>
     public void Set(string name, IReadOnlyList<string> endpoints, string? token)
     {
-        if (Named[name] is not JsonObject context) Named[name] = context = [];
-        context[Endpoint] = endpoints[0];
-        if (endpoints.Count > 1) context[Endpoints] = new JsonArray([.. endpoints.Select(url => JsonValue.Create(url))]);
-        else context.Remove(Endpoints);
-        if (token is not null) context[Token] = token;
+        if (ContextsByName[name] is not JsonObject context) ContextsByName[name] = context = [];
+        context[EndpointKey] = endpoints[0];
+        if (endpoints.Count > 1) context[EndpointsKey] = new JsonArray([.. endpoints.Select(url => JsonValue.Create(url))]);
+        else context.Remove(EndpointsKey);
+        if (token is not null) context[TokenKey] = token;
     }
 
-    public void Use(string name) => root[Current] = name;
+    public void Use(string name) => root[CurrentKey] = name;
 
     public void Remove(string name)
     {
-        Named.Remove(name);
-        if (InUse == name) root.Remove(Current);
+        ContextsByName.Remove(name);
+        if (CurrentName == name) root.Remove(CurrentKey);
     }
 
     /// <summary>Replaces the file atomically.</summary>
@@ -92,20 +92,20 @@ internal sealed class ContextFile
         try
         {
             Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
-            var beside = Path + ".new";
-            File.Delete(beside);
+            var tempPath = Path + ".new";
+            File.Delete(tempPath);
             var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
             if (!OperatingSystem.IsWindows()) how.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-            using (var file = new StreamWriter(beside, how)) file.WriteLine(root.ToJsonString(Readable));
-            File.Move(beside, Path, overwrite: true);
+            using (var file = new StreamWriter(tempPath, how)) file.WriteLine(root.ToJsonString(Indented));
+            File.Move(tempPath, Path, overwrite: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Failure.WrongCall($"{Path} cannot be written: {e.Message.TrimEnd('.')}.");
+            throw Failure.UsageError($"{Path} cannot be written: {e.Message.TrimEnd('.')}.");
         }
     }
 
-    private static string? Folder(Terminal terminal)
+    private static string? FindConfigDirectory(Terminal terminal)
     {
         if (OperatingSystem.IsWindows()) return terminal.Variable("APPDATA");
         if (terminal.Variable("XDG_CONFIG_HOME") is { Length: > 0 } folder) return folder;

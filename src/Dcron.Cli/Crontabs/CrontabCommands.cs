@@ -5,7 +5,7 @@ namespace Dcron.Cli.Crontabs;
 
 internal static class CrontabCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "crontab",
         "Imports and exports crontab files.",
         CrontabImportVerb.Build(options),

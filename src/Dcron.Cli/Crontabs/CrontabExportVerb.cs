@@ -23,7 +23,7 @@ internal static class CrontabExportVerb
                 var (jobs, paused) = await ReadJobsAsync(session, cancel);
                 var export = CrontabWriter.Write(jobs, parsed.GetValue(system), paused);
                 session.Print(json => Write(json, export), jobs.Select(job => job.Name.Value), () => session.Terminal.Out.Write(export.Text));
-                foreach (var note in export.Notes) session.Terminal.Note($"{(note.Severity == CrontabSeverity.Error ? "error" : "warning")}: {note.Message}");
+                foreach (var note in export.Notes) session.Terminal.PrintNote($"{(note.Severity == CrontabSeverity.Error ? "error" : "warning")}: {note.Message}");
             })
         { system };
     }
@@ -34,9 +34,9 @@ internal static class CrontabExportVerb
         var watched = new List<string>();
         await foreach (var view in session.Api.ListJobsAsync(cancel: cancel))
         {
-            if (!JobDocument.TryRead(JobShow.DocumentOf(view.Json), null, out var job, out var problems))
+            if (!JobDocument.TryRead(JobShow.ExtractDocument(view.Json), null, out var job, out var problems))
             {
-                session.Terminal.Note(
+                session.Terminal.PrintNote(
                     $"error: {view.Value.Name} was skipped because this dcron is older than the server and cannot read it: {string.Join("; ", problems)}");
                 continue;
             }
@@ -46,7 +46,7 @@ internal static class CrontabExportVerb
             if (view.Value.Paused is not null) paused.Add(job.Name);
         }
 
-        if (watched.Count > 0) session.Terminal.Note($"warning: jobs of watched crontabs are omitted, because they would run twice: {NameList.Some(watched)}");
+        if (watched.Count > 0) session.Terminal.PrintNote($"warning: jobs of watched crontabs are omitted, because they would run twice: {NameList.Summarize(watched)}");
         return (jobs, paused);
     }
 

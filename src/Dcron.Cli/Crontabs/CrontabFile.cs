@@ -19,7 +19,7 @@ internal sealed class CrontabFile(string name, string? source)
 {
     // A log file passed by mistake would produce millions of errors.
     private const int MaxErrors = 20;
-    private const int LongestText = 200;
+    private const int MaxExcerptLength = 200;
 
     private readonly List<ImportLine> lines = [];
     private readonly List<CrontabNote> notes = [];
@@ -34,17 +34,17 @@ internal sealed class CrontabFile(string name, string? source)
 
     public IEnumerable<CrontabNote> Notes => notes.OrderBy(note => note.Line).ThenByDescending(note => note.Severity);
 
-    public int BadLines => Errors.Select(error => error.Line).Distinct().Count();
+    public int BadLineCount => Errors.Select(error => error.Line).Distinct().Count();
 
-    public IEnumerable<string> ShownWarnings => Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(Shown);
+    public IEnumerable<string> WarningMessages => Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(FormatNote);
 
     private IEnumerable<CrontabNote> Errors => Notes.Where(note => note.Severity == CrontabSeverity.Error);
 
-    /// <param name="taken">The lines of the files read so far, by job name. This file's lines are added to it.</param>
+    /// <param name="linesByName">The lines of the files read so far, by job name. This file's lines are added to it.</param>
     /// <param name="place">Formats a line's location for messages.</param>
     /// <exception cref="Failure">An option is invalid.</exception>
     public void Read(
-        string text, CrontabOptions options, ImmutableSortedDictionary<string, string> tags, Dictionary<JobId, ImportLine> taken, Func<int, string> place)
+        string text, CrontabOptions options, ImmutableSortedDictionary<string, string> tags, Dictionary<JobId, ImportLine> linesByName, Func<int, string> place)
     {
         var crontab = Parse(text, options);
         Format = crontab.Format;
@@ -57,23 +57,23 @@ internal sealed class CrontabFile(string name, string? source)
             // Validate as strictly as the server, so that bad lines are reported before anything is sent.
             if (!JobDocument.TryRead(JsonElement.Parse(line.Put.Json), null, out _, out var problems))
                 notes.AddRange(problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), "")));
-            else if (taken.TryAdd(created.Name, line))
+            else if (linesByName.TryAdd(created.Name, line))
                 lines.Add(line);
             else
-                notes.Add(new CrontabNote(job.Line, CrontabSeverity.Error, NameTaken(taken[created.Name].Put), ""));
+                notes.Add(new CrontabNote(job.Line, CrontabSeverity.Error, DuplicateNameMessage(linesByName[created.Name].Put), ""));
         }
     }
 
-    public IEnumerable<string> ShownErrors()
+    public IEnumerable<string> GetErrorMessages()
     {
         var errors = Errors.ToList();
-        foreach (var error in errors.Take(MaxErrors)) yield return Shown(error);
+        foreach (var error in errors.Take(MaxErrors)) yield return FormatNote(error);
         if (errors.Count > MaxErrors) yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
         if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
     // Adding a number, as for a repeated line in one file, would make the name depend on which files are imported together.
-    private static string NameTaken(JobPut first) =>
+    private static string DuplicateNameMessage(JobPut first) =>
         $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
 
     private static Crontab Parse(string text, CrontabOptions options)
@@ -85,15 +85,15 @@ internal sealed class CrontabFile(string name, string? source)
         catch (ArgumentException e)
         {
             // Remove the parameter name that ArgumentException appends, which means nothing to the user.
-            throw Failure.WrongCall(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
+            throw Failure.UsageError(e.Message.Split(" (Parameter")[0].TrimEnd('.') + ".");
         }
     }
 
-    private static string Shown(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{Cut(note.Text)}";
+    private static string FormatNote(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{ToExcerpt(note.Text)}";
 
-    private static string Cut(string text)
+    private static string ToExcerpt(string text)
     {
-        var printable = new string([.. text.Take(LongestText).Select(c => char.IsControl(c) ? ' ' : c)]);
-        return text.Length > LongestText ? printable + "..." : printable;
+        var printable = new string([.. text.Take(MaxExcerptLength).Select(c => char.IsControl(c) ? ' ' : c)]);
+        return text.Length > MaxExcerptLength ? printable + "..." : printable;
     }
 }

@@ -22,10 +22,10 @@ internal sealed class CrontabImportVerb
     };
 
     private readonly Option<string> prefix = new("--prefix") { Description = "Prefix for the job names.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
-    private readonly Option<string?> zone = Text("--timezone", "ZONE", "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone.");
-    private readonly Option<string?> user = Text("--user", "NAME", "User to run as. Default: the node's user. Not valid with --system.");
+    private readonly Option<string?> zone = StringOption("--timezone", "ZONE", "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone.");
+    private readonly Option<string?> user = StringOption("--user", "NAME", "User to run as. Default: the node's user. Not valid with --system.");
     private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag. Replaces the target tags of existing jobs.");
-    private readonly Option<string?> source = Text("--source", "NAME", "Name that identifies this crontab for --prune. Default: host name and absolute path.");
+    private readonly Option<string?> source = StringOption("--source", "NAME", "Name that identifies this crontab for --prune. Default: host name and absolute path.");
     private readonly Option<bool> prune = new("--prune") { Description = "Move jobs to the trash if this crontab created them and their lines are gone." };
     private readonly Option<bool> adopt = new("--adopt") { Description = "Make this crontab the source of its lines' existing jobs, so it can prune them." };
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show what would be imported. Contacts the server only with --prune." };
@@ -54,26 +54,26 @@ internal sealed class CrontabImportVerb
         var importer = new Lazy<CrontabImporter>(() => new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt)));
         if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null)) await importer.Value.KeepFormerNamesAsync(cancel);
         if (isDry) ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
-        crontabs.NoteWarnings();
-        if (!parsed.GetValue(keepGoing)) crontabs.ThrowIfBad();
-        crontabs.NoteErrors();
+        crontabs.PrintWarnings();
+        if (!parsed.GetValue(keepGoing)) crontabs.ThrowIfErrors();
+        crontabs.PrintErrors();
         if (!prunes || crontabs.HasErrors) crontabs.ThrowIfEmpty();
-        if (prunes && crontabs.HasErrors) terminal.Note("Nothing is pruned, because a line or file with an error may belong to an existing job.");
-        if (isDry || await ImportAsync(parsed, session, crontabs, importer.Value, cancel)) NoteAccount(parsed, terminal, crontabs);
+        if (prunes && crontabs.HasErrors) terminal.PrintNote("Nothing is pruned, because a line or file with an error may belong to an existing job.");
+        if (isDry || await ImportAsync(parsed, session, crontabs, importer.Value, cancel)) PrintRunAsNotice(parsed, terminal, crontabs);
     }
 
     private CrontabSet Read(ParseResult parsed, Terminal terminal)
     {
         var (paths, name) = (parsed.GetRequiredValue(files), parsed.GetValue(source));
         if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
-            throw Failure.WrongCall("--user cannot be used with --system, because each line specifies its own user.");
-        if (name is not null && paths.Length > 1) throw Failure.WrongCall("--source names one file or directory. Import the others separately.");
+            throw Failure.UsageError("--user cannot be used with --system, because each line specifies its own user.");
+        if (name is not null && paths.Length > 1) throw Failure.UsageError("--source names one file or directory. Import the others separately.");
         if (name is not null && (string.IsNullOrWhiteSpace(name) || name.StartsWith('-')))
-            throw Failure.WrongCall($"--source requires a name, such as billing-app, but got '{name}'.");
+            throw Failure.UsageError($"--source requires a name, such as billing-app, but got '{name}'.");
 
         var target = ImmutableSortedDictionary.CreateBuilder<string, string>();
         foreach (var (tag, value) in PairOptions.Read(parsed, tags))
-            if (!target.TryAdd(tag, value)) throw Failure.WrongCall($"{tags.Name} sets '{tag}' more than once.");
+            if (!target.TryAdd(tag, value)) throw Failure.UsageError($"{tags.Name} sets '{tag}' more than once.");
         var how = new CrontabOptions(
             parsed.GetValue(system), parsed.GetValue(prefix)!, parsed.GetValue(zone), parsed.GetValue(user),
             MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(terminal) : null);
@@ -88,8 +88,8 @@ internal sealed class CrontabImportVerb
         var (terminal, prunes) = (session.Terminal, parsed.GetValue(prune));
         var orphans = await importer.FindOrphansAsync(cancel);
         // Scripts always need --yes, so that they do not first fail on the day a line is removed.
-        if (prunes && (orphans.Count > 0 || !terminal.CanAsk))
-            consent.Get(parsed, terminal, $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.List(orphans) : "none")})?", named: false);
+        if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
+            consent.Confirm(parsed, terminal, $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.FormatNames(orphans) : "none")})?", named: false);
 
         var results = await PutAllAsync(terminal, crontabs, importer, cancel);
         var isComplete = results.All(result => result.Refusal is null);
@@ -101,7 +101,7 @@ internal sealed class CrontabImportVerb
                 if (await importer.PruneAsync(orphan, cancel) is not { } answer) continue;
                 deleted.Add(orphan);
                 unreached.AddRange(answer.Unreached);
-                foreach (var warning in answer.Warnings) terminal.Note(warning);
+                foreach (var warning in answer.Warnings) terminal.PrintNote(warning);
             }
         }
         finally
@@ -110,30 +110,30 @@ internal sealed class CrontabImportVerb
         }
 
         var created = results.Any(result => result.Change == "created");
-        if (created) terminal.Note("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
+        if (created) terminal.PrintNote("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
         if (orphans.Count > 0 && !(prunes && isComplete))
         {
             var remedy = prunes ? "Nothing was pruned, because a job was rejected."
                 : "Use --prune to move them to the trash, unless you removed the lines only to stop cron from running them.";
-            terminal.Note($"These jobs still exist, but their lines were removed or changed: {ImportReport.List(orphans)}. {remedy}");
+            terminal.PrintNote($"These jobs still exist, but their lines were removed or changed: {ImportReport.FormatNames(orphans)}. {remedy}");
         }
 
-        ImportReport.NoteNotOwned(terminal, importer.NotOwned);
-        Unreached.Note(terminal, unreached);
+        ImportReport.WarnOfUnownedJobs(terminal, importer.NotOwned);
+        Unreached.Warn(terminal, unreached);
         JobPuts.ThrowIfRefused(results);
         return created;
     }
 
     // The run-as user matters, because it determines what a command can read and destroy.
-    private void NoteAccount(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
+    private void PrintRunAsNotice(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
     {
         foreach (var group in crontabs.Files.Where(file => file.Lines.Count > 0).GroupBy(file => file.Format == CrontabFormat.System))
         {
-            var subject = crontabs.HasSeveral ? $"{ImportReport.List([.. group.Select(file => file.Name)])}: " : "";
+            var subject = crontabs.IsMultiFile ? $"{ImportReport.FormatNames([.. group.Select(file => file.Name)])}: " : "";
             if (group.Key && parsed.GetValue(system) is null)
-                terminal.Note($"{subject}Read as a system crontab: each command runs as the user specified on its line.");
+                terminal.PrintNote($"{subject}Read as a system crontab: each command runs as the user specified on its line.");
             else if (!group.Key && parsed.GetValue(user) is null)
-                terminal.Note(
+                terminal.PrintNote(
                     $"{subject}The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user.");
         }
     }
@@ -149,5 +149,5 @@ internal sealed class CrontabImportVerb
         });
     }
 
-    private static Option<string?> Text(string name, string help, string text) => new(name) { Description = text, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string text) => new(name) { Description = text, HelpName = help };
 }

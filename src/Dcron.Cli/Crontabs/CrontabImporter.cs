@@ -17,7 +17,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     private const int MaxAttempts = 3;
 
     // From this many lines, listing all jobs once is cheaper than looking up each new job.
-    private const int ManyLines = 1000;
+    private const int ListAllThreshold = 1000;
 
     private readonly ConcurrentDictionary<JobId, string?> notOwned = new();
     private IReadOnlyDictionary<string, string> callerLabels = new Dictionary<string, string>();
@@ -46,7 +46,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         foreach (var location in crontabs.Sources.Select(source => source.Location).Distinct())
         {
             await foreach (var job in api.ListJobsAsync(new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}"), cancel: cancel))
-                if (Read(job, out _) is { } definition && IsOrphan(definition)) orphans.Add(definition.Name);
+                if (TryReadDefinition(job, out _) is { } definition && IsOrphan(definition)) orphans.Add(definition.Name);
         }
 
         return [.. orphans];
@@ -54,8 +54,8 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
 
     public async Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(Action? onEach, CancellationToken cancel)
     {
-        callerLabels = await CallerLabelsAsync(cancel);
-        if (crontabs.ByName.Count >= ManyLines)
+        callerLabels = await GetCallerLabelsAsync(cancel);
+        if (crontabs.ByName.Count >= ListAllThreshold)
         {
             existingNames = [];
             await foreach (var job in api.ListJobsAsync(cancel: cancel)) existingNames.Add(job.Value.Name);
@@ -69,7 +69,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     {
         for (var attempt = 1; ; attempt++)
         {
-            if (await FindAsync(name, cancel) is not { } job || Read(job, out _) is not { } definition || !IsOrphan(definition)) return null;
+            if (await FindAsync(name, cancel) is not { } job || TryReadDefinition(job, out _) is not { } definition || !IsOrphan(definition)) return null;
             try
             {
                 return (await api.DeleteJobIfMatchAsync(name.Value, job.ETag ?? "", cancel)).Value;
@@ -103,9 +103,9 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
 
     private async Task<Response<JobResponse>> UpdateAsync(CrontabJob line, string? source, Response<JobResponse> present, CancellationToken cancel)
     {
-        var existing = Read(present, out var problems)
+        var existing = TryReadDefinition(present, out var problems)
             ?? throw Failure.Refused($"the existing job has fields that this dcron cannot read and would lose: {string.Join("; ", problems)}", []);
-        var owner = ImportRecord.SourceOf(existing);
+        var owner = ImportRecord.FindSource(existing);
         var isOwn = adopt || crontabs.Covers(owner);
         var merged = CrontabMerge.Apply(line, existing, isOwn ? source : null);
         // The same line on two machines is one job. A different --tag would move it off the first machine.
@@ -120,12 +120,12 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         return answer;
     }
 
-    private bool IsOrphan(JobDefinition job) => job.Crontab is null && crontabs.Covers(ImportRecord.SourceOf(job)) && !crontabs.ByName.ContainsKey(job.Name);
+    private bool IsOrphan(JobDefinition job) => job.Crontab is null && crontabs.Covers(ImportRecord.FindSource(job)) && !crontabs.ByName.ContainsKey(job.Name);
 
     /// <summary>Null if this client cannot parse the document, for example because the server is newer.</summary>
-    private static JobDefinition? Read(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
+    private static JobDefinition? TryReadDefinition(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
     {
-        if (!JobDocument.TryRead(JobShow.DocumentOf(job.Json), null, out var definition, out problems)) return null;
+        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), null, out var definition, out problems)) return null;
         return ImportRecord.IsMasked(definition)
             ? throw Failure.Refused($"Job '{definition.Name}' has values that are masked for this token. An import requires the editor role.", [])
             : definition;
@@ -144,7 +144,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     }
 
     // A label-scoped token can only create jobs that have its labels.
-    private async Task<IReadOnlyDictionary<string, string>> CallerLabelsAsync(CancellationToken cancel)
+    private async Task<IReadOnlyDictionary<string, string>> GetCallerLabelsAsync(CancellationToken cancel)
     {
         try
         {

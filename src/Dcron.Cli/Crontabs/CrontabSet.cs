@@ -6,10 +6,10 @@ using Dcron.Core.Crontabs;
 namespace Dcron.Cli.Crontabs;
 
 /// <summary>All crontabs of one import, including the files in its directories.</summary>
-internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<string, string> tags, Terminal terminal)
+internal sealed class CrontabSet(CrontabOptions baseOptions, ImmutableSortedDictionary<string, string> tags, Terminal terminal)
 {
     // Directories of per-user crontabs, where only the file name identifies the user.
-    private static readonly string[] Spools = ["/spool/cron", "/spool/cron/crontabs", "/spool/cron/tabs", "/var/cron/tabs", "/etc/crontabs"];
+    private static readonly string[] SpoolDirectories = ["/spool/cron", "/spool/cron/crontabs", "/spool/cron/tabs", "/var/cron/tabs", "/etc/crontabs"];
 
     private readonly List<CrontabFile> files = [];
     private readonly List<CrontabSource> sources = [];
@@ -21,7 +21,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     private string title = "";
 
     /// <summary>True if the input is a directory or several files. Messages then include the file name.</summary>
-    public bool HasSeveral { get; private set; }
+    public bool IsMultiFile { get; private set; }
 
     public IReadOnlyList<CrontabFile> Files => files;
 
@@ -38,7 +38,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
 
     public IReadOnlyDictionary<JobId, ImportLine> ByName => byName;
 
-    public bool HasErrors => unreadable.Count > 0 || files.Exists(file => file.BadLines > 0);
+    public bool HasErrors => unreadable.Count > 0 || files.Exists(file => file.BadLineCount > 0);
 
     /// <summary>Whether a job with this source label belongs to this import.</summary>
     public bool Covers(string? label) => label is not null && sources.Exists(source => source.Covers(label));
@@ -48,18 +48,18 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     /// <exception cref="Failure">The only file cannot be read, or the arguments are invalid.</exception>
     public void Read(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
     {
-        HasSeveral = paths.Count > 1 || paths.Any(Directory.Exists);
-        title = paths.Count == 1 ? InputFile.NameOf(paths[0]) : "The input";
+        IsMultiFile = paths.Count > 1 || paths.Any(Directory.Exists);
+        title = paths.Count == 1 ? InputFile.DisplayName(paths[0]) : "The input";
         foreach (var path in paths)
         {
-            if (path.Length == 0) throw Failure.WrongCall("The file name is empty.");
+            if (path.Length == 0) throw Failure.UsageError("The file name is empty.");
             var isDirectory = Directory.Exists(path);
-            var source = CrontabSource.Of(path, isDirectory, sourceName, how, terminal);
+            var source = CrontabSource.FromPath(path, isDirectory, sourceName, baseOptions, terminal);
             if (source is not null) sources.Add(source);
             else if (sourceNeededBy is not null)
-                throw Failure.WrongCall($"{sourceNeededBy} requires --source NAME for {InputFile.NameOf(path)}, to identify the jobs of this crontab.");
+                throw Failure.UsageError($"{sourceNeededBy} requires --source NAME for {InputFile.DisplayName(path)}, to identify the jobs of this crontab.");
             if (isDirectory) ReadDirectory(path, source);
-            else ReadFile(path, source, how, () => InputFile.ReadText(path, terminal));
+            else ReadFile(path, source, baseOptions, () => InputFile.ReadText(path, terminal));
         }
     }
 
@@ -68,21 +68,21 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     {
         files.Clear();
         byName.Clear();
-        foreach (var (name, source, text, options) in inputs) Parse(name, source, text, options with { Exists = existing.Contains });
+        foreach (var (name, source, text, options) in inputs) Parse(name, source, text, options with { JobExists = existing.Contains });
     }
 
     /// <exception cref="Failure">There are bad lines or unreadable files; each is listed.</exception>
-    public void ThrowIfBad()
+    public void ThrowIfErrors()
     {
         if (!HasErrors) return;
-        var bad = files.Sum(file => file.BadLines);
-        var counts = new[] { Counted(bad, "line", "cannot be imported"), Counted(unreadable.Count, "file", "cannot be read") }.OfType<string>();
+        var bad = files.Sum(file => file.BadLineCount);
+        var counts = new[] { FormatCount(bad, "line", "cannot be imported"), FormatCount(unreadable.Count, "file", "cannot be read") }.OfType<string>();
         var hint = byName.Count > 0 ? " Use --keep-going to import the valid lines." : "";
-        var errors = files.SelectMany(file => file.ShownErrors().Select(error => HasSeveral ? $"{file.Name}: {error}" : error));
-        var subject = HasSeveral ? "" : $"{title}: ";
-        throw Failure.WrongCall($"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}", [.. unreadable, .. errors]);
+        var errors = files.SelectMany(file => file.GetErrorMessages().Select(error => IsMultiFile ? $"{file.Name}: {error}" : error));
+        var subject = IsMultiFile ? "" : $"{title}: ";
+        throw Failure.UsageError($"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}", [.. unreadable, .. errors]);
 
-        static string? Counted(int count, string noun, string text) => count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
+        static string? FormatCount(int count, string noun, string text) => count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
     }
 
     /// <exception cref="Failure">The crontabs contain no jobs.</exception>
@@ -90,21 +90,21 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     {
         if (byName.Count > 0) return;
         var hint = sources.Count > 0 && !HasErrors ? " --prune would delete the jobs that were imported from it before." : "";
-        throw Failure.WrongCall($"{title} contains no jobs to import.{hint}");
+        throw Failure.UsageError($"{title} contains no jobs to import.{hint}");
     }
 
-    public void NoteWarnings()
+    public void PrintWarnings()
     {
-        foreach (var (file, reason) in skipped) terminal.Note($"{file}: skipped: {reason}");
+        foreach (var (file, reason) in skipped) terminal.PrintNote($"{file}: skipped: {reason}");
         foreach (var file in files)
-            foreach (var warning in file.ShownWarnings) terminal.Note($"{file.Name}: {warning}");
+            foreach (var warning in file.WarningMessages) terminal.PrintNote($"{file.Name}: {warning}");
     }
 
-    public void NoteErrors()
+    public void PrintErrors()
     {
-        foreach (var message in unreadable) terminal.Note($"Not imported: {message}");
+        foreach (var message in unreadable) terminal.PrintNote($"Not imported: {message}");
         foreach (var file in files)
-            foreach (var error in file.ShownErrors()) terminal.Note($"{file.Name}: not imported: {error}");
+            foreach (var error in file.GetErrorMessages()) terminal.PrintNote($"{file.Name}: not imported: {error}");
     }
 
     private void ReadDirectory(string path, CrontabSource? source)
@@ -122,13 +122,13 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
 
         // Assume the system format in cron.d. Auto-detection could mistake a user such as mysql for the command, and run it as the node's user.
         var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
-        var options = isCronD && how is { System: null, User: null } ? how with { System = true } : how;
+        var options = isCronD && baseOptions is { System: null, User: null } ? baseOptions with { System = true } : baseOptions;
         foreach (var entry in entries.Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(entry);
             if (Directory.Exists(entry)) skipped.Add((entry, "cron does not read subdirectories"));
-            else if (!CrontabReader.IsCronFileName(name)) skipped.Add((entry, CrontabReader.IgnoredName));
-            else ReadFile(entry, source?.OfFile(name), options, () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
+            else if (!CrontabReader.IsCronFileName(name)) skipped.Add((entry, CrontabReader.IgnoredFileNameReason));
+            else ReadFile(entry, source?.ForFile(name), options, () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
         }
     }
 
@@ -136,27 +136,27 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     {
         var full = path == InputFile.StandardInput ? path : Path.GetFullPath(path);
         if (!seen.Add(full)) return;
-        if (HasSeveral && Array.Exists(Spools, spool => Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true))
-            throw Failure.WrongCall($"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME.");
+        if (IsMultiFile && Array.Exists(SpoolDirectories, spool => Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true))
+            throw Failure.UsageError($"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME.");
         string text;
         try
         {
             text = read();
         }
-        catch (Failure failure) when (HasSeveral)
+        catch (Failure failure) when (IsMultiFile)
         {
             unreadable.Add(failure.Message);
             return;
         }
 
-        inputs.Add((InputFile.NameOf(path), source?.Label, text, options));
-        Parse(InputFile.NameOf(path), source?.Label, text, options);
+        inputs.Add((InputFile.DisplayName(path), source?.Label, text, options));
+        Parse(InputFile.DisplayName(path), source?.Label, text, options);
     }
 
     private void Parse(string name, string? source, string text, CrontabOptions options)
     {
         var file = new CrontabFile(name, source);
-        file.Read(text, options, tags, byName, line => HasSeveral ? $"{file.Name}, line {line}" : $"line {line}");
+        file.Read(text, options, tags, byName, line => IsMultiFile ? $"{file.Name}, line {line}" : $"line {line}");
         files.Add(file);
     }
 

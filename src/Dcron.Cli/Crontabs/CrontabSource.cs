@@ -16,9 +16,9 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
 
     /// <param name="name">The value of <c>--source</c>.</param>
     /// <returns>Null for standard input and pipes, whose paths do not identify their content.</returns>
-    public static CrontabSource? Of(string path, bool isDirectory, string? name, CrontabOptions how, Terminal terminal)
+    public static CrontabSource? FromPath(string path, bool isDirectory, string? name, CrontabOptions options, Terminal terminal)
     {
-        var qualifiers = (how.User is null ? "" : $" user={how.User}") + (how.Prefix.Length == 0 ? "" : $" prefix={how.Prefix}");
+        var qualifiers = (options.User is null ? "" : $" user={options.User}") + (options.Prefix.Length == 0 ? "" : $" prefix={options.Prefix}");
         if (name is not null) return new CrontabSource(name, qualifiers, isDirectory);
         if (path == InputFile.StandardInput) return null;
         var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)).Replace(Path.DirectorySeparatorChar, '/');
@@ -27,11 +27,11 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
     }
 
     /// <summary>The source of a file in this directory. It is the same as when that file is imported alone.</summary>
-    public CrontabSource OfFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
+    public CrontabSource ForFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
 
     /// <summary>Whether a job with this label came from here. A directory also covers files that it no longer has.</summary>
     public bool Covers(string label) => IsDirectory
         ? label.Length > Label.Length && label[(Location.Length + 1)..^Qualifiers.Length] is var name
-            && CrontabReader.IsCronFileName(name) && OfFile(name).Label == label
+            && CrontabReader.IsCronFileName(name) && ForFile(name).Label == label
         : label == Label;
 }

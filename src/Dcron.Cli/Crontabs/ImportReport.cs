@@ -53,18 +53,18 @@ internal static class ImportReport
     }
 
     /// <summary>Lists the imported jobs that a later <c>--prune</c> of this crontab would not delete.</summary>
-    public static void NoteNotOwned(Terminal terminal, IReadOnlyDictionary<JobId, string?> sources)
+    public static void WarnOfUnownedJobs(Terminal terminal, IReadOnlyDictionary<JobId, string?> sources)
     {
         foreach (var group in sources.OrderBy(job => job.Key).GroupBy(job => job.Value, job => job.Key))
         {
-            terminal.Note(group.Key is null
-                ? $"These jobs have no recorded source, so --prune never deletes them: {List([.. group])}. Use --adopt to record this crontab."
-                : $"These jobs are shared with {group.Key}, which created them and can prune them: {List([.. group])}. "
+            terminal.PrintNote(group.Key is null
+                ? $"These jobs have no recorded source, so --prune never deletes them: {FormatNames([.. group])}. Use --adopt to record this crontab."
+                : $"These jobs are shared with {group.Key}, which created them and can prune them: {FormatNames([.. group])}. "
                     + "Use --prefix for separate jobs, or --adopt to take them over.");
         }
     }
 
-    public static string List<T>(IReadOnlyList<T> names) => NameList.Some([.. names.Select(name => $"{name}")], MaxListed);
+    public static string FormatNames<T>(IReadOnlyList<T> names) => NameList.Summarize([.. names.Select(name => $"{name}")], MaxListed);
 
     /// <summary>Writes the member <c>notes</c>.</summary>
     public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) => WriteNotes(json, notes.Select(note => ((string?)null, note)));
@@ -72,20 +72,20 @@ internal static class ImportReport
     private static void PrintPlan(Terminal terminal, CrontabSet crontabs, DateTimeOffset now)
     {
         string[] headings = ["File", "Line", "Name", "Schedule", "Zone", "Next due", "User", "Command"];
-        var first = crontabs.HasSeveral ? 0 : 1;
+        var first = crontabs.IsMultiFile ? 0 : 1;
         var grid = new Grid(headings[first..]);
         foreach (var (file, parsed, job, _) in crontabs.Lines)
         {
             var work = job.Work as ShellWork;
             object?[] cells =
-                [file.Name, parsed.Line, job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", NextDue(job, now), work?.User, work?.Command];
+                [file.Name, parsed.Line, job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", FormatNextDue(job, now), work?.User, work?.Command];
             grid.Add(cells[first..]);
         }
 
         grid.Print(terminal);
     }
 
-    private static string? NextDue(JobDefinition job, DateTimeOffset now) =>
+    private static string? FormatNextDue(JobDefinition job, DateTimeOffset now) =>
         job.NextDue(now) is { } next ? Instants.Text(next) : null;
 
     private static void WritePlan(Utf8JsonWriter json, CrontabSet crontabs, IReadOnlyList<JobId>? orphans, DateTimeOffset now)
@@ -97,7 +97,7 @@ internal static class ImportReport
             json.WriteStartObject();
             json.WriteString("file", file.Name);
             json.WriteNumber("line", parsed.Line);
-            json.WriteString("nextDue", NextDue(job, now));
+            json.WriteString("nextDue", FormatNextDue(job, now));
             json.WriteStartObject("job");
             JobDocument.Write(json, job);
             json.WriteEndObject();

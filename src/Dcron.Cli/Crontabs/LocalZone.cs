@@ -14,7 +14,7 @@ internal static class LocalZone
         var zone = terminal.Clock.LocalTimeZone;
         if (zone.HasSameRules(TimeZoneInfo.Utc)) return null;
         if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null) return zone.Id;
-        return TimeZones.OfWindows(zone.Id)
-            ?? throw Failure.WrongCall($"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin");
+        return TimeZones.WindowsToIana(zone.Id)
+            ?? throw Failure.UsageError($"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin");
     }
 }

@@ -7,23 +7,23 @@ namespace Dcron.Cli.Doctor;
 /// <summary>A server finding, formatted for the CLI.</summary>
 internal sealed record CheckRow(FindingResponse Source)
 {
-    public const string Good = "ok", Fail = "fail";
+    public const string Ok = "ok", Fail = "fail";
 
     public string Check => Source.Check;
 
     /// <summary><c>ok</c>, <c>warning</c> or <c>fail</c>.</summary>
-    public string Status => Source.Severity switch { "ok" => Good, "critical" => Fail, _ => "warning" };
+    public string Status => Source.Severity switch { "ok" => Ok, "critical" => Fail, _ => "warning" };
 
     public bool IsProblem => Source.Severity is not ("ok" or "advice");
 
-    public string What => Finding.JobOf(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
+    public string Cause => Finding.GetJobName(Source.Subject) is { } job ? $"{job}: {Source.Cause}" : Source.Cause;
 
     /// <summary>The cause followed by the remedy, unless the cause already ends with it, as an alert's may.</summary>
-    public string Text => What.EndsWith(Source.Remedy, StringComparison.Ordinal) ? What : $"{What.TrimEnd('.')}. {Source.Remedy}";
+    public string Text => Cause.EndsWith(Source.Remedy, StringComparison.Ordinal) ? Cause : $"{Cause.TrimEnd('.')}. {Source.Remedy}";
 
     /// <summary>Creates a row for a client-side finding.</summary>
-    public static CheckRow Of(string check, string code, string severity, string cause, string remedy = "") =>
-        new(new FindingResponse(check, code, severity, Finding.Cluster, cause, remedy, null));
+    public static CheckRow Create(string check, string code, string severity, string cause, string remedy = "") =>
+        new(new FindingResponse(check, code, severity, Finding.ClusterSubject, cause, remedy, null));
 
     public static void Write(Utf8JsonWriter json, IEnumerable<CheckRow> rows)
     {
@@ -33,7 +33,7 @@ internal sealed record CheckRow(FindingResponse Source)
             json.WriteStartObject();
             json.WriteString("check", row.Check);
             json.WriteString("status", row.Status);
-            json.WriteString("finding", row.What);
+            json.WriteString("finding", row.Cause);
             json.WriteString("remedy", row.Source.Remedy);
             json.WriteString("code", row.Source.Code);
             json.WriteString("subject", row.Source.Subject);

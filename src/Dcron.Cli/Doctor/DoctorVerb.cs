@@ -15,7 +15,7 @@ internal static class DoctorVerb
         async (_, session, cancel) =>
         {
             var (rows, root) = await ServerFindings.ReadAsync(session, cancel);
-            var named = rows.Where(row => row.Status != CheckRow.Good).Select(row => row.Check).Distinct();
+            var named = rows.Where(row => row.Status != CheckRow.Ok).Select(row => row.Check).Distinct();
             session.Print(json => CheckRow.Write(json, rows), named, () => Print(session.Terminal, rows, root));
             if (rows.Where(row => row.Status == CheckRow.Fail).DistinctBy(row => row.Check).Count() is > 0 and var failed)
                 throw Failure.Refused(failed == 1 ? "1 check failed" : $"{failed} checks failed", []);
@@ -26,7 +26,7 @@ internal static class DoctorVerb
         if (root is not null)
         {
             var facts = new Facts();
-            facts.Add("Cause", root.What.Length > 0 ? root.What : $"The check '{root.Check}' failed");
+            facts.Add("Cause", root.Cause.Length > 0 ? root.Cause : $"The check '{root.Check}' failed");
             facts.Add("Next step", root.Source.Remedy);
             facts.Print(terminal);
             terminal.Out.WriteLine();

@@ -10,10 +10,10 @@ namespace Dcron.Cli.Events;
 internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, Terminal terminal)
 {
     // The server sends a keep-alive line every 15 s.
-    private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(45);
-    private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(45);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
-    private string? place;
+    private string? lastEventId;
 
     /// <exception cref="Failure">The server rejected the request, or the first connection failed.</exception>
     public async IAsyncEnumerable<JsonElement> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
@@ -24,11 +24,11 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
             if (response is not null)
             {
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-                while (await NextAsync(lines, cancel) is { } told) yield return told;
-                terminal.Note("Connection lost. Reconnecting.");
+                while (await ReadEventAsync(lines, cancel) is { } next) yield return next;
+                terminal.PrintNote("Connection lost. Reconnecting.");
             }
 
-            await Task.Delay(TryAgainAfter, terminal.Clock, cancel);
+            await Task.Delay(RetryDelay, terminal.Clock, cancel);
         }
     }
 
@@ -37,7 +37,7 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
     {
         try
         {
-            return await open(place);
+            return await open(lastEventId);
         }
         catch (Failure failure) when (!first && failure.ExitCode == ExitCode.Unreachable)
         {
@@ -46,12 +46,12 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
     }
 
     // Returns null at the end of the stream.
-    private async Task<JsonElement?> NextAsync(StreamReader lines, CancellationToken cancel)
+    private async Task<JsonElement?> ReadEventAsync(StreamReader lines, CancellationToken cancel)
     {
         var data = "";
-        while (await LineAsync(lines, cancel) is { } line)
+        while (await ReadLineAsync(lines, cancel) is { } line)
         {
-            if (line.StartsWith("id: ", StringComparison.Ordinal)) this.place = line[4..];
+            if (line.StartsWith("id: ", StringComparison.Ordinal)) this.lastEventId = line[4..];
             else if (line.StartsWith("data: ", StringComparison.Ordinal)) data = line[6..];
             else if (line.Length == 0 && data.Length > 0) return JsonElement.Parse(data);
         }
@@ -59,10 +59,10 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
         return null;
     }
 
-    private async Task<string?> LineAsync(StreamReader lines, CancellationToken cancel)
+    private async Task<string?> ReadLineAsync(StreamReader lines, CancellationToken cancel)
     {
-        using var patience = new CancellationTokenSource(SilentFor, terminal.Clock);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancel);
+        using var timeout = new CancellationTokenSource(IdleTimeout, terminal.Clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
             return await lines.ReadLineAsync(either.Token);

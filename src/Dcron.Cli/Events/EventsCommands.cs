@@ -9,7 +9,7 @@ namespace Dcron.Cli.Events;
 
 internal static class EventsCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of("events", "Streams cluster events.", Tail(options));
+    public static Command Build(GlobalOptions options) => Noun.Create("events", "Streams cluster events.", Tail(options));
 
     private static Verb Tail(GlobalOptions options)
     {
@@ -24,44 +24,44 @@ internal static class EventsCommands
             async (parsed, session, cancel) =>
             {
                 var most = parsed.GetValue(count) ?? int.MaxValue;
-                if (most < 1) throw Failure.WrongCall($"--count must be at least 1, not {most}.");
+                if (most < 1) throw Failure.UsageError($"--count must be at least 1, not {most}.");
                 await FollowAsync(session, parsed.GetValue(type), await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel), most, cancel);
             })
         { type, job, count };
     }
 
     /// <summary>Prints events as they arrive.</summary>
-    /// <param name="most">The number of events after which to stop.</param>
-    public static async Task FollowAsync(Session session, string? types, string? job, int most, CancellationToken cancel)
+    /// <param name="maxEvents">The number of events after which to stop.</param>
+    public static async Task FollowAsync(Session session, string? types, string? job, int maxEvents, CancellationToken cancel)
     {
         await foreach (var json in new EventFeed(last => session.Api.OpenEventsAsync(types, job, last, cancel), session.Terminal).ReadAsync(cancel))
         {
-            var told = ResponseReader.Read<ClusterEvent>(json);
-            session.Print(json, [told.ExecutionId ?? told.Job ?? told.Node ?? told.Type], () => session.Terminal.Out.WriteLine(Line(json)));
+            var clusterEvent = ResponseReader.Read<ClusterEvent>(json);
+            session.Print(json, [clusterEvent.ExecutionId ?? clusterEvent.Job ?? clusterEvent.Node ?? clusterEvent.Type], () => session.Terminal.Out.WriteLine(FormatEvent(json)));
             session.Terminal.Out.Flush();
-            if (--most == 0) return;
+            if (--maxEvents == 0) return;
         }
     }
 
-    internal static string Line(JsonElement json)
+    internal static string FormatEvent(JsonElement json)
     {
-        var told = ResponseReader.Read<ClusterEvent>(json);
-        var attempt = $"{told.ExecutionId} on {told.Node}{(told.Attempt is 1 or null ? "" : $", attempt {told.Attempt}")}";
-        var node = $"node {told.Node} ({told.Address})";
-        var what = told.Type switch
+        var clusterEvent = ResponseReader.Read<ClusterEvent>(json);
+        var attempt = $"{clusterEvent.ExecutionId} on {clusterEvent.Node}{(clusterEvent.Attempt is 1 or null ? "" : $", attempt {clusterEvent.Attempt}")}";
+        var node = $"node {clusterEvent.Node} ({clusterEvent.Address})";
+        var what = clusterEvent.Type switch
         {
-            "job-changed" => $"job {told.Job} was {told.Change}, revision {told.Revision}",
+            "job-changed" => $"job {clusterEvent.Job} was {clusterEvent.Change}, revision {clusterEvent.Revision}",
             "attempt-started" => $"{attempt} started",
-            "attempt-finished" => $"{attempt}: {told.Outcome}",
-            "due-times-skipped" => $"job {told.Job}: due times up to {told.Through?.Text()} were skipped: {StoredReason.Display(told.Reason)}",
+            "attempt-finished" => $"{attempt}: {clusterEvent.Outcome}",
+            "due-times-skipped" => $"job {clusterEvent.Job}: due times up to {clusterEvent.Through?.Text()} were skipped: {StoredReason.Display(clusterEvent.Reason)}",
             "node-up" => $"{node} is up",
             "node-gone" => $"{node} left the cluster",
-            "term-began" => $"term {told.Term} began on node {told.Node}",
+            "term-began" => $"term {clusterEvent.Term} began on node {clusterEvent.Node}",
             "scheduler-silent" =>
-                $"ALARM: {told.What} on node {told.Node} (term {told.Term}) is not responding; at least {told.DueMeanwhile} due times have passed",
+                $"ALARM: {clusterEvent.What} on node {clusterEvent.Node} (term {clusterEvent.Term}) is not responding; at least {clusterEvent.DueMeanwhile} due times have passed",
             "missed" => "(some events were missed)",
             _ => json.GetRawText(),
         };
-        return told.At is { } at ? $"{at.Text()}  {what}" : what;
+        return clusterEvent.At is { } at ? $"{at.Text()}  {what}" : what;
     }
 }

@@ -11,13 +11,13 @@ internal static class AttemptText
     /// <summary>The start time, truncated to seconds to fit in a table.</summary>
     public static string Started(AttemptResponse attempt) => attempt.StartedAt is { } time ? Instants.Text(time) : "";
 
-    public static string Who(AttemptResponse attempt) => $"{attempt.Node}, attempt {attempt.Number}";
+    public static string NodeAndNumber(AttemptResponse attempt) => $"{attempt.Node}, attempt {attempt.Number}";
 
     public static string Cpu(AttemptResponse attempt) => attempt.CpuMs is { } millis ? $"{millis / 1000.0:0.###}s" : "";
 
     public static string Memory(AttemptResponse attempt) => attempt.PeakMemoryBytes is { } bytes ? $"{(double)bytes / (1 << 20):0.#}MiB" : "";
 
     /// <summary>The duration, such as <c>1.25s</c>. Empty until the attempt has finished.</summary>
-    public static string Took(AttemptResponse attempt) =>
+    public static string Duration(AttemptResponse attempt) =>
         attempt.StartedAt is { } started && attempt.FinishedAt is { } finished ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s" : "";
 }

@@ -9,14 +9,14 @@ namespace Dcron.Cli.Executions;
 
 internal static class ExecutionCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "execution", "Lists, inspects, kills or marks executions, and deletes their output.",
-        ExecutionList.Build(options), Show(options), Output(options).AsDuplicate(), ExecutionKill.Build(options), ExecutionMark.Build(options),
+        ExecutionList.Build(options), Show(options), Output(options).AsLegacyAlias(), ExecutionKill.Build(options), ExecutionMark.Build(options),
         OutputDeletion.Build(options));
 
     private static Verb Show(GlobalOptions options)
     {
-        var (id, watching) = (IdArgument(), new Watching());
+        var (id, watching) = (IdArgument(), new WatchOption());
         return new Verb(
             "show",
             "Shows an execution and its attempts. With --watch, refreshes until it finishes.",
@@ -24,7 +24,7 @@ internal static class ExecutionCommands
             options,
             (parsed, session, cancel) =>
             {
-                var wanted = Checked(parsed.GetRequiredValue(id));
+                var wanted = ValidateId(parsed.GetRequiredValue(id));
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, wanted, cancel), cancel);
             })
         { id, watching.Option };
@@ -47,16 +47,16 @@ internal static class ExecutionCommands
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
             (parsed, session, cancel) =>
-                ExecutionOutput.PrintAsync(session, Checked(parsed.GetRequiredValue(id)), parsed.GetValue(follow), null, cancel))
+                ExecutionOutput.PrintAsync(session, ValidateId(parsed.GetRequiredValue(id)), parsed.GetValue(follow), null, cancel))
         { id, follow };
     }
 
     public static Argument<string> IdArgument() => new("ID") { Description = "Execution ID, as listed by 'dcron job history'." };
 
-    public static string Checked(string id) =>
+    public static string ValidateId(string id) =>
         ExecutionId.TryParse(id, out var execution)
             ? execution.ToString()
-            : throw Failure.WrongCall($"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z.");
+            : throw Failure.UsageError($"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z.");
 
     private static void Print(Terminal terminal, ExecutionResponse execution, JsonElement json)
     {
@@ -70,7 +70,7 @@ internal static class ExecutionCommands
         facts.Add("reason", StoredReason.Display(execution.Reason));
         string[] requested =
             [nameof(execution.InPlaceOf), nameof(execution.By), nameof(execution.Forced), nameof(execution.Environment), nameof(execution.Arguments)];
-        foreach (var property in requested) facts.Add(JsonMembers.NameOf(property), json.Raw(property));
+        foreach (var property in requested) facts.Add(JsonMembers.ToJsonName(property), json.FindMember(property));
         facts.Print(terminal);
 
         var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason") { EndsWithReason = true };
@@ -78,8 +78,8 @@ internal static class ExecutionCommands
         {
             grid.Add(
                 attempt.Node, attempt.Number, AttemptText.Outcome(attempt),
-                attempt.StartedAt, AttemptText.Took(attempt), attempt.ExitCode,
-                AttemptText.Cpu(attempt), AttemptText.Memory(attempt), Reason(attempt));
+                attempt.StartedAt, AttemptText.Duration(attempt), attempt.ExitCode,
+                AttemptText.Cpu(attempt), AttemptText.Memory(attempt), FormatReason(attempt));
         }
 
         if (grid.Count == 0) return;
@@ -87,7 +87,7 @@ internal static class ExecutionCommands
         grid.Print(terminal);
     }
 
-    private static string Reason(AttemptResponse attempt) => attempt switch
+    private static string FormatReason(AttemptResponse attempt) => attempt switch
     {
         { Reason: { Length: > 0 } reason } => reason,
         { StartedAt: null, StartAt: { } start } => $"starts at {start.Text()}",

@@ -28,19 +28,19 @@ internal static class ExecutionKill
                 switch (parsed.GetValue(id), parsed.GetValue(job))
                 {
                     case ({ } one, null):
-                        var wanted = ExecutionCommands.Checked(one);
-                        consent.Get(parsed, session.Terminal, $"Kill {one}?");
+                        var wanted = ExecutionCommands.ValidateId(one);
+                        consent.Confirm(parsed, session.Terminal, $"Kill {one}?");
                         var answer = await session.Api.KillExecutionAsync(wanted, why, cancel);
-                        session.Say(answer, answer.Value.ExecutionId, Said(answer.Value));
+                        session.PrintMessage(answer, answer.Value.ExecutionId, DescribeKill(answer.Value));
                         break;
                     case (null, { Length: > 0 } typed):
                         var name = await JobName.ResolveAsync(typed, session, cancel);
-                        var open = await UnfinishedAsync(session, name, _ => true, cancel);
-                        if (open.Count > 0) consent.Get(parsed, session.Terminal, $"Kill {Count(open.Count)} of {name}?", named: false);
+                        var open = await ListUnfinishedIdsAsync(session, name, _ => true, cancel);
+                        if (open.Count > 0) consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(open.Count)} of {name}?", named: false);
                         await KillAllAsync(session, name, open, why, "unfinished", cancel);
                         break;
                     default:
-                        throw Failure.WrongCall("Specify either an execution ID or --job NAME.");
+                        throw Failure.UsageError("Specify either an execution ID or --job NAME.");
                 }
             })
         { id, job, consent.Option };
@@ -60,10 +60,10 @@ internal static class ExecutionKill
             async (parsed, session, cancel) =>
             {
                 var (job, now) = (await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), session.Terminal.Clock.GetUtcNow());
-                var active = await UnfinishedAsync(session, job, execution => IsActive(execution, now), cancel);
+                var active = await ListUnfinishedIdsAsync(session, job, execution => IsActive(execution, now), cancel);
                 // A mistyped name must not look like a job with nothing to kill.
                 if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);
-                else consent.Get(parsed, session.Terminal, $"Kill {Count(active.Count)} of {job}?");
+                else consent.Confirm(parsed, session.Terminal, $"Kill {FormatCount(active.Count)} of {job}?");
                 await KillAllAsync(session, job, active, reason.Read(parsed, session.Terminal), "running or queued", cancel);
             })
         { name, consent.Option };
@@ -76,7 +76,7 @@ internal static class ExecutionKill
         execution.Due <= now || execution.Trigger == "manual"
         || execution.Attempts.Any(attempt => attempt.State is "running" or "queued" || attempt.StartedAt is not null);
 
-    private static ValueTask<List<string>> UnfinishedAsync(Session session, string job, Func<ExecutionResponse, bool> wanted, CancellationToken cancel) =>
+    private static ValueTask<List<string>> ListUnfinishedIdsAsync(Session session, string job, Func<ExecutionResponse, bool> wanted, CancellationToken cancel) =>
         session.Api.ListExecutionsAsync(new ExecutionFilter(job, State: "open"), cancel: cancel)
             .Where(item => wanted(item.Value)).Select(item => item.Value.Id).ToListAsync(cancel);
 
@@ -98,24 +98,24 @@ internal static class ExecutionKill
         await session.PrintListAsync(
             killed.ToAsyncEnumerable(), one => one.ExecutionId,
             () => session.Terminal.Out.WriteLineAsync(
-                killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {Count(killed.Count)} of {job}{Delay(killed.Select(one => one.Value))}"));
+                killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {FormatCount(killed.Count)} of {job}{DescribeAwaitedNodes(killed.Select(one => one.Value))}"));
     }
 
-    private static string Count(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
+    private static string FormatCount(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
 
-    private static string Said(KilledResponse answer)
+    private static string DescribeKill(KilledResponse answer)
     {
         var nodes = string.Join(", ", answer.Nodes);
         return nodes.Length == 0
             ? $"killed {answer.ExecutionId} (not assigned to any node)"
-            : $"killing {answer.ExecutionId} on {nodes}{Delay([answer])}";
+            : $"killing {answer.ExecutionId} on {nodes}{DescribeAwaitedNodes([answer])}";
     }
 
-    private static string Delay(IEnumerable<KilledResponse> answers) =>
+    private static string DescribeAwaitedNodes(IEnumerable<KilledResponse> answers) =>
         answers.SelectMany(answer => answer.Awaited ?? []).Distinct().Order(StringComparer.Ordinal).ToList() switch
         {
             [] => "",
             [var node] => $"; {node} is away, so the kill takes effect there when it returns",
-            var nodes => $"; {NameList.Some(nodes)} are away, so the kill takes effect there when they return",
+            var nodes => $"; {NameList.Summarize(nodes)} are away, so the kill takes effect there when they return",
         };
 }

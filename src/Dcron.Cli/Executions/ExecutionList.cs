@@ -12,13 +12,13 @@ internal static class ExecutionList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var job = Text("--job", "NAME", "Filter by job.");
-        var node = Text("--node", "NAME", "Only executions with an attempt on this node.");
-        var state = Text("--state", "open|ended", "Filter by state: open (armed, running or waiting) or ended.");
+        var job = StringOption("--job", "NAME", "Filter by job.");
+        var node = StringOption("--node", "NAME", "Only executions with an attempt on this node.");
+        var state = StringOption("--state", "open|ended", "Filter by state: open (armed, running or waiting) or ended.");
         var outcome = new Option<string[]>("--outcome") { Description = "Filter by outcome, such as Failed. Repeatable.", HelpName = "OUTCOME" };
-        var trigger = Text("--trigger", "TRIGGER", "Filter by trigger: schedule, catch-up, manual, after or backfill.");
-        var from = Text("--from", "TIME", "Only executions due at or after this time, or in the last 2h, 1d and so on.");
-        var to = Text("--to", "TIME", "Only executions due up to this time.");
+        var trigger = StringOption("--trigger", "TRIGGER", "Filter by trigger: schedule, catch-up, manual, after or backfill.");
+        var from = StringOption("--from", "TIME", "Only executions due at or after this time, or in the last 2h, 1d and so on.");
+        var to = StringOption("--to", "TIME", "Only executions due up to this time.");
         var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 50 };
         return new Verb(
             "list",
@@ -28,11 +28,11 @@ internal static class ExecutionList
             async (parsed, session, cancel) =>
             {
                 var most = parsed.GetValue(limit);
-                if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
+                if (most < 1) throw Failure.UsageError($"--limit must be at least 1, not {most}.");
                 var name = await JobName.ResolveFilterAsync(parsed.GetValue(job), session, cancel);
                 var filter = new ExecutionFilter(
                     name, parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
-                    TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal), parsed.GetValue(outcome));
+                    TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal), parsed.GetValue(outcome));
                 var isEmpty = true;
                 var executions = session.Api.ListExecutionsAsync(filter, most, cancel).Select(execution =>
                 {
@@ -43,12 +43,12 @@ internal static class ExecutionList
                     executions = session.NoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
                 // Checked last, because a deleted job keeps its history.
-                if (isEmpty && JobId.TryOf(name, out var named)) await JobName.NoteIfMissingAsync(named.Value, session, cancel);
+                if (isEmpty && JobId.TryOf(name, out var named)) await JobName.WarnIfMissingAsync(named.Value, session, cancel);
             })
         { job, node, state, outcome, trigger, from, to, limit };
     }
 
-    private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
@@ -64,14 +64,14 @@ internal static class ExecutionList
 
             grid.Add(
                 execution.Id, execution.Outcome ?? AttemptText.Outcome(last), string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
-                attempts.Count, AttemptText.Started(last), AttemptText.Took(last), Reason(execution, last));
+                attempts.Count, AttemptText.Started(last), AttemptText.Duration(last), FormatReason(execution, last));
         }
 
         grid.Print(terminal);
     }
 
     // A kill gives the execution its reason at once, but an awaited attempt keeps running until its node returns.
-    private static string? Reason(ExecutionResponse execution, AttemptResponse last)
+    private static string? FormatReason(ExecutionResponse execution, AttemptResponse last)
     {
         var awaited = execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null);
         if (execution.Reason.Length == 0) return (awaited ?? last).Reason;

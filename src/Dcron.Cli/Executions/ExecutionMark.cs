@@ -17,13 +17,13 @@ internal static class ExecutionMark
             options,
             async (parsed, session, cancel) =>
             {
-                var (wanted, why) = (ExecutionCommands.Checked(parsed.GetRequiredValue(id)), reason.Read(parsed, session.Terminal));
-                if (string.IsNullOrWhiteSpace(why.Reason)) throw Failure.WrongCall("Option '--reason' is required. Say how the run was repaired.");
+                var (wanted, why) = (ExecutionCommands.ValidateId(parsed.GetRequiredValue(id)), reason.Read(parsed, session.Terminal));
+                if (string.IsNullOrWhiteSpace(why.Reason)) throw Failure.UsageError("Option '--reason' is required. Say how the run was repaired.");
 
-                consent.Get(parsed, session.Terminal, $"Mark {wanted} as succeeded, and start its dependent jobs?");
+                consent.Confirm(parsed, session.Terminal, $"Mark {wanted} as succeeded, and start its dependent jobs?");
                 var answer = await session.Api.MarkSucceededAsync(wanted, why, cancel);
-                var said = answer.Value.Changed ? $"marked {wanted} as succeeded" : $"{wanted} was already marked as succeeded";
-                session.Say(answer, answer.Value.ExecutionId, said);
+                var message = answer.Value.Changed ? $"marked {wanted} as succeeded" : $"{wanted} was already marked as succeeded";
+                session.PrintMessage(answer, answer.Value.ExecutionId, message);
             })
         { id, consent.Option };
         reason.AddTo(verb);

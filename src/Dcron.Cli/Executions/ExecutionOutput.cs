@@ -13,9 +13,9 @@ internal static class ExecutionOutput
     {
         var execution = follow ? await new ExecutionFollow(session, id) { Tail = tail }.RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
         // The output was already streamed.
-        if (follow && session.ForPeople) return;
+        if (follow && session.IsHumanReadable) return;
         var attempts = new List<AttemptResponse>();
-        foreach (var attempt in session.ForPeople ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
+        foreach (var attempt in session.IsHumanReadable ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
         session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, attempts, tail));
     }
 
@@ -29,7 +29,7 @@ internal static class ExecutionOutput
         }
         catch (Failure failure)
         {
-            session.Terminal.Note($"{AttemptText.Who(attempt)}: cannot read the live output: {failure.Message}");
+            session.Terminal.PrintNote($"{AttemptText.NodeAndNumber(attempt)}: cannot read the live output: {failure.Message}");
             return attempt;
         }
     }
@@ -37,18 +37,18 @@ internal static class ExecutionOutput
     // A single attempt is printed without a header, so that its output can be piped.
     private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts, int? tail)
     {
-        if (attempts.Count == 0) terminal.Note("The execution has no attempts.");
+        if (attempts.Count == 0) terminal.PrintNote("The execution has no attempts.");
         foreach (var attempt in attempts)
         {
-            var who = AttemptText.Who(attempt);
+            var who = AttemptText.NodeAndNumber(attempt);
             if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
             var output = attempt.Output ?? "";
             using (var printer = new OutputPrinter(terminal, OutputPrinter.LinesBefore(output, tail))) printer.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
             var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
             if (attempt.Output is null || (output.Length == 0 && reason is not null))
-                terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
-            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
+                terminal.PrintNote($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
+            if (attempt.OutputCut > 0) terminal.PrintNote($"{who}: {attempt.OutputCut} bytes of the output are not stored.");
         }
     }
 
@@ -60,7 +60,7 @@ internal static class ExecutionOutput
             nameof(AttemptResponse.OutputCut),
         ];
         json.WriteStartArray();
-        foreach (var attempt in execution.Raw(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
+        foreach (var attempt in execution.FindMember(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
         {
             json.WriteStartObject();
             foreach (var member in attempt.EnumerateObject())

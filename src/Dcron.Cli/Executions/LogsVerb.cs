@@ -36,34 +36,34 @@ internal static class LogsVerb
             async (parsed, session, cancel) =>
             {
                 var (wanted, follows) = (parsed.GetRequiredValue(target), parsed.GetValue(follow));
-                var from = TimeText.InstantOf(parsed, since, session.Terminal);
+                var from = TimeText.ReadInstant(parsed, since, session.Terminal);
                 var lines = parsed.GetValue(tail);
-                if (lines < 0) throw Failure.WrongCall("--tail requires a number of lines, 0 or more.");
+                if (lines < 0) throw Failure.UsageError("--tail requires a number of lines, 0 or more.");
                 if (wanted.Contains('.', StringComparison.Ordinal))
                 {
-                    if (from is not null) throw Failure.WrongCall("--since requires a job name, not an execution ID.");
-                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.Checked(wanted), follows, lines, cancel);
+                    if (from is not null) throw Failure.UsageError("--since requires a job name, not an execution ID.");
+                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.ValidateId(wanted), follows, lines, cancel);
                     return;
                 }
 
                 var job = await JobName.ResolveAsync(wanted, session, cancel);
                 var (found, waiting) = await FindAsync(session, job, from, cancel);
                 if (found.Count == 0 && waiting is not null)
-                    session.Terminal.Note($"{waiting.Id} has not started yet. "
+                    session.Terminal.PrintNote($"{waiting.Id} has not started yet. "
                         + (follows ? "Waiting for it." : $"Run 'dcron why {job}' to see what it is waiting for."));
                 else if (found.Count == 0)
-                    session.Terminal.Note($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
+                    session.Terminal.PrintNote($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
                         + (follows ? "Waiting for the next one." : $"Run 'dcron why {job}' to see why."));
                 while (follows && found.Count == 0)
                 {
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
-                    (found, _) = await RetryWhileUnavailable.AskAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
+                    (found, _) = await RetryWhileUnavailable.RunAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
                 }
 
                 foreach (var execution in found)
                 {
                     session.Terminal.Out.Flush();
-                    session.Terminal.Note($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
+                    session.Terminal.PrintNote($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
                     await ExecutionOutput.PrintAsync(session, execution.Id, follows && execution.Outcome is null, lines, cancel);
                 }
             })

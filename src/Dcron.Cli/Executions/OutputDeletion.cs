@@ -20,11 +20,11 @@ internal static class OutputDeletion
             async (parsed, session, cancel) =>
             {
                 var (one, name) = (parsed.GetValue(id), parsed.GetValue(job));
-                if (one is null == name is null) throw Failure.WrongCall("Specify either an execution ID or --job NAME.");
-                var target = one is null ? await JobName.ResolveAsync(name!, session, cancel) : ExecutionCommands.Checked(one);
-                consent.Get(parsed, session.Terminal, $"Delete the output of {(one is null ? "all executions of " : "")}{target}?", named: false);
+                if (one is null == name is null) throw Failure.UsageError("Specify either an execution ID or --job NAME.");
+                var target = one is null ? await JobName.ResolveAsync(name!, session, cancel) : ExecutionCommands.ValidateId(one);
+                consent.Confirm(parsed, session.Terminal, $"Delete the output of {(one is null ? "all executions of " : "")}{target}?", named: false);
                 var answer = await (one is null ? session.Api.DeleteJobOutputAsync(target, cancel) : session.Api.DeleteExecutionOutputAsync(target, cancel));
-                session.Say(answer, target, $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}");
+                session.PrintMessage(answer, target, $"deleted the output of {answer.Value.Executions} execution{(answer.Value.Executions == 1 ? "" : "s")}");
                 if (answer.Value.Running.Count > 0)
                     throw Failure.Refused("These executions are still running. Wait for them or kill them, then repeat the command:", answer.Value.Running);
             })

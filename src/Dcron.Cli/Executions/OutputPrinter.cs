@@ -8,7 +8,7 @@ namespace Dcron.Cli.Executions;
 internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) : IDisposable
 {
     private int skipped;
-    private string unfinished = "";
+    private string partialSequence = "";
     private bool hasStyled;
 
     /// <summary>The number of lines before the last <paramref name="tail"/> lines.</summary>
@@ -25,19 +25,19 @@ internal sealed partial class OutputPrinter(Terminal terminal, int linesToSkip) 
             skipped++;
         }
 
-        text = unfinished + text[start..];
+        text = partialSequence + text[start..];
         if (terminal.HasColours)
         {
             // An escape sequence may be split across two chunks.
-            unfinished = UnfinishedStyle().Match(text).Value;
+            partialSequence = UnfinishedStyle().Match(text).Value;
             hasStyled |= Style().IsMatch(text);
-            text = Style().Replace(text[..^unfinished.Length], "\e");
+            text = Style().Replace(text[..^partialSequence.Length], "\e");
         }
 
         terminal.Out.Write(text);
     }
 
-    public void Dispose() => terminal.Out.Write(unfinished + (hasStyled ? "\e[0m" : ""));
+    public void Dispose() => terminal.Out.Write(partialSequence + (hasStyled ? "\e[0m" : ""));
 
     [GeneratedRegex(@"\u241B(?=\[[0-9;]{0,64}m)", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Style();

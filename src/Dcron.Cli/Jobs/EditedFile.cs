@@ -7,13 +7,13 @@ namespace Dcron.Cli.Jobs;
 /// <summary>A temporary owner-only file that the user edits in an external editor.</summary>
 internal sealed class EditedFile
 {
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-").FullName;
-    private readonly string before;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-").FullName;
+    private readonly string originalText;
 
     public EditedFile(string name, string text)
     {
-        Path = System.IO.Path.Combine(folder, name);
-        File.WriteAllText(Path, before = text);
+        Path = System.IO.Path.Combine(directory, name);
+        File.WriteAllText(Path, originalText = text);
     }
 
     public string Path { get; }
@@ -25,13 +25,13 @@ internal sealed class EditedFile
         using var process = Start(editor ?? (OperatingSystem.IsWindows() ? "notepad" : "vi"));
         await process.WaitForExitAsync(cancel);
         if (process.ExitCode != 0)
-            throw Failure.WrongCall($"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}.");
+            throw Failure.UsageError($"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}.");
     }
 
     /// <summary>An emptied file counts as unchanged, because emptying it cancels the edit.</summary>
-    public bool IsChanged() => File.ReadAllText(Path) is var now && now != before && !string.IsNullOrWhiteSpace(now);
+    public bool IsChanged() => File.ReadAllText(Path) is var now && now != originalText && !string.IsNullOrWhiteSpace(now);
 
-    public void Delete() => Directory.Delete(folder, recursive: true);
+    public void Delete() => Directory.Delete(directory, recursive: true);
 
     // The editor setting is a command line, such as 'code --wait', so a shell must parse it.
     private Process Start(string editor)
@@ -40,6 +40,6 @@ internal sealed class EditedFile
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
             : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };
-        return Process.Start(start) ?? throw Failure.WrongCall($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
+        return Process.Start(start) ?? throw Failure.UsageError($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
     }
 }

@@ -26,7 +26,7 @@ internal static class JobApply
             (parsed, session, cancel) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                var puts = Named(JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.NameOf(path)));
+                var puts = ValidateNames(JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.DisplayName(path)));
                 return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
             })
         { file, dryRun };
@@ -41,8 +41,8 @@ internal static class JobApply
             foreach (var result in applied)
                 session.Terminal.Out.WriteLine($"{result.Change} {result.Put.Name}{ScheduleSummary.Suffix(session.Terminal, result.Answer!)}");
         });
-        Warn(session.Terminal, applied);
-        Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
+        PrintWarnings(session.Terminal, applied);
+        Unreached.Warn(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
     }
 
@@ -50,7 +50,7 @@ internal static class JobApply
     private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
         // The bulk route accepts this field of an export, but the real apply would not.
-        if (puts.Find(put => JsonElement.Parse(put.Json).Raw(nameof(JobResponse.Paused)) is not null) is { } exported)
+        if (puts.Find(put => JsonElement.Parse(put.Json).FindMember(nameof(JobResponse.Paused)) is not null) is { } exported)
             throw Failure.Refused($"{exported.Place}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.", []);
 
         using var documents = new StringContent($"[{string.Join(',', puts.Select(put => put.Json))}]", Encoding.UTF8, "application/json");
@@ -64,7 +64,7 @@ internal static class JobApply
                 session.Terminal.Out.WriteLine($"{(item.Result == "changed" ? "updated" : item.Result)} {put.Name} (dry run)");
         });
         foreach (var (put, item) in results[true])
-            foreach (var warning in item.Warnings) session.Terminal.Note($"Warning: {put.Place}: job '{put.Name}': {warning}");
+            foreach (var warning in item.Warnings) session.Terminal.PrintNote($"Warning: {put.Place}: job '{put.Name}': {warning}");
         if (!results[false].Any()) return;
         throw Failure.Refused(
             $"{results[false].Count()} of {puts.Count} jobs would be rejected",
@@ -72,16 +72,16 @@ internal static class JobApply
     }
 
     // Omit warnings that name a job from this file: an upstream job may have been missing only until it was applied.
-    private static void Warn(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
+    private static void PrintWarnings(Terminal terminal, IReadOnlyList<JobPuts.Result> applied)
     {
         var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
         foreach (var result in applied)
             foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
-                terminal.Note($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
+                terminal.PrintNote($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
     /// <summary>Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
-    private static List<JobPut> Named(IReadOnlyList<JobFile.Document> documents)
+    private static List<JobPut> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
         var (puts, problems) = (new List<JobPut>(), new List<string>());
         var places = new Dictionary<JobId, string>();
@@ -89,13 +89,13 @@ internal static class JobApply
         {
             if (json.ValueKind != JsonValueKind.Object)
                 problems.Add($"{place}: not a job document; expected an object with 'name', 'schedule' (or 'after') and 'work'");
-            else if (json.Raw(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: 'name' is missing");
+            else if (json.FindMember(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: 'name' is missing");
             else if (!JobId.TryOf(member.AsText(), out var name))
-                problems.Add($"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyNot(member.AsText() ?? "")}");
+                problems.Add($"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyInvalid(member.AsText() ?? "")}");
             else if (!places.TryAdd(name, place)) problems.Add($"{place}: job '{name}' is already defined in {places[name]}");
             else puts.Add(new JobPut(name, json.GetRawText(), place));
         }
 
-        return problems.Count == 0 ? puts : throw Failure.WrongCall("nothing was applied", problems);
+        return problems.Count == 0 ? puts : throw Failure.UsageError("nothing was applied", problems);
     }
 }

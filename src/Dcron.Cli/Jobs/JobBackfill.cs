@@ -13,13 +13,13 @@ internal static class JobBackfill
 {
     private const int BarWidth = 20;
 
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
 
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var from = Time("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
-        var to = Time("--to", "End of the range. Due times that already have an execution are skipped.");
+        var from = TimeOption("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
+        var to = TimeOption("--to", "End of the range. Due times that already have an execution are skipped.");
         var parallel = new Option<int>("--parallel") { Description = "Maximum number of concurrent executions.", HelpName = "N", DefaultValueFactory = _ => 1 };
         var dryRun = new Option<bool>("--dry-run") { Description = "List the due times that would run, without running them." };
         var cancelling = new Option<bool>("--cancel") { Description = "Cancel the current backfill. Running executions continue." };
@@ -31,9 +31,9 @@ internal static class JobBackfill
             options,
             async (parsed, session, cancel) =>
             {
-                var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
+                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
                 var dry = parsed.GetValue(dryRun);
-                Check(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
+                ValidateOptions(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 if (dry)
                 {
@@ -51,27 +51,27 @@ internal static class JobBackfill
         { name, from, to, parallel, dryRun, cancelling, watch };
     }
 
-    private static Option<string?> Time(string name, string description) => new(name) { Description = description, HelpName = "TIME" };
+    private static Option<string?> TimeOption(string name, string description) => new(name) { Description = description, HelpName = "TIME" };
 
-    private static void Check(string? from, string? to, bool dryRun, bool cancel, bool watch)
+    private static void ValidateOptions(string? from, string? to, bool dryRun, bool cancel, bool watch)
     {
-        if (from is null != to is null) throw Failure.WrongCall("--from and --to must be used together. Omit both to show the current backfill.");
-        if (cancel && from is not null) throw Failure.WrongCall("--cancel stops the current backfill and cannot be combined with --from or --to.");
-        if (dryRun && from is null) throw Failure.WrongCall("--dry-run requires --from and --to.");
-        if (dryRun && watch) throw Failure.WrongCall("--dry-run cannot be combined with --watch.");
+        if (from is null != to is null) throw Failure.UsageError("--from and --to must be used together. Omit both to show the current backfill.");
+        if (cancel && from is not null) throw Failure.UsageError("--cancel stops the current backfill and cannot be combined with --from or --to.");
+        if (dryRun && from is null) throw Failure.UsageError("--dry-run requires --from and --to.");
+        if (dryRun && watch) throw Failure.UsageError("--dry-run cannot be combined with --watch.");
     }
 
     private static async Task WatchAsync(Session session, string job, Response<BackfillResponse> answer, CancellationToken cancel)
     {
-        var said = "";
+        var lastProgress = "";
         while (true)
         {
             var ended = answer.Value.EndedAt is not null;
-            if (session.ForPeople && Progress(answer.Value) is var progress && progress != said)
-                Show(session.Terminal, Bar(answer.Value), said = progress, ended);
+            if (session.IsHumanReadable && DescribeProgress(answer.Value) is var progress && progress != lastProgress)
+                PrintProgress(session.Terminal, FormatProgressBar(answer.Value), lastProgress = progress, ended);
             if (ended) break;
-            await Task.Delay(BetweenLooks, session.Terminal.Clock, cancel);
-            answer = await RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.GetBackfillAsync(job, cancel), cancel);
+            await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
+            answer = await RetryWhileUnavailable.RunAsync(session.Terminal, () => session.Api.GetBackfillAsync(job, cancel), cancel);
         }
 
         session.Print(answer, backfill => [backfill.Id], _ => { });
@@ -80,14 +80,14 @@ internal static class JobBackfill
     }
 
     // A terminal updates one line in place. Redirected output gets one line per change.
-    private static void Show(Terminal terminal, string bar, string progress, bool ended)
+    private static void PrintProgress(Terminal terminal, string bar, string progress, bool ended)
     {
         if (!terminal.OutIsTerminal) terminal.Out.WriteLine(progress);
         else terminal.Out.Write($"\r{bar} {progress}\u001b[K{(ended ? "\n" : "")}");
         terminal.Out.Flush();
     }
 
-    private static string Bar(BackfillResponse backfill)
+    private static string FormatProgressBar(BackfillResponse backfill)
     {
         if (backfill.Total == 0) return "";
         var done = Math.Clamp((backfill.Total - backfill.Left - backfill.Running) * BarWidth / backfill.Total, 0, BarWidth);
@@ -97,7 +97,7 @@ internal static class JobBackfill
     private static void PrintPlan(Terminal terminal, BackfillPlanResponse plan)
     {
         foreach (var due in plan.Due) terminal.Out.WriteLine(due.Text());
-        terminal.Note($"{plan.Due.Count} due times would run; {Others(plan.Executed, plan.Pending, plan.Unknown)}.");
+        terminal.PrintNote($"{plan.Due.Count} due times would run; {DescribeSkipped(plan.Executed, plan.Pending, plan.Unknown)}.");
     }
 
     private static void Print(Terminal terminal, BackfillResponse backfill)
@@ -105,14 +105,14 @@ internal static class JobBackfill
         var facts = new Facts();
         facts.Add("id", backfill.Id);
         facts.Add("range", piped: "of", $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel");
-        facts.Add("state", Progress(backfill));
+        facts.Add("state", DescribeProgress(backfill));
         facts.Add("started", backfill.StartedAt);
         facts.Add("ended", backfill.EndedAt);
-        if (backfill.Executed is not null) facts.Add("skipped", piped: "left out", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
+        if (backfill.Executed is not null) facts.Add("skipped", piped: "left out", DescribeSkipped(backfill.Executed, backfill.Pending, backfill.Unknown));
         facts.Print(terminal);
     }
 
-    public static string Progress(BackfillResponse backfill)
+    public static string DescribeProgress(BackfillResponse backfill)
     {
         var ended = $"{backfill.Succeeded} succeeded, {backfill.Failed} failed";
         var open = $"{backfill.Running} running, {backfill.Left} left of {backfill.Total}";
@@ -120,6 +120,6 @@ internal static class JobBackfill
         return $"{backfill.State}: {ended}, {open}{cancelled}";
     }
 
-    private static string Others(int? executed, int? pending, int? unknown) =>
+    private static string DescribeSkipped(int? executed, int? pending, int? unknown) =>
         $"{executed} already have an execution, {pending} are pending, {unknown} have an unknown status";
 }

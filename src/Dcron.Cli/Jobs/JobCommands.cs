@@ -6,7 +6,7 @@ namespace Dcron.Cli.Jobs;
 
 internal static class JobCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of(
+    public static Command Build(GlobalOptions options) => Noun.Create(
         "job",
         "Creates, inspects, runs, pauses and deletes jobs.",
         JobList.Build(options),
@@ -16,7 +16,7 @@ internal static class JobCommands
         JobEdit.Build(options),
         JobDelete.Build(options),
         JobRestore.Build(options),
-        JobRun.BuildLenient(options).AsDuplicate(),
+        JobRun.BuildLenient(options).AsLegacyAlias(),
         ExecutionKill.BuildForJob(options),
         JobPauses.Pause(options),
         JobPauses.Resume(options),
@@ -24,5 +24,5 @@ internal static class JobCommands
         JobNext.Build(options),
         JobHistory.Build(options),
         JobRevisions.Build(options),
-        JobWhy.Build(options).AsDuplicate());
+        JobWhy.Build(options).AsLegacyAlias());
 }

@@ -8,7 +8,7 @@ internal static class JobDelete
 {
     public static Verb Build(GlobalOptions options)
     {
-        var names = JobName.Several(options, ArgumentArity.OneOrMore);
+        var names = JobName.ListArgument(options, ArgumentArity.OneOrMore);
         var consent = new Confirmation();
         return new Verb(
             "delete",
@@ -19,13 +19,13 @@ internal static class JobDelete
             {
                 // Validate all names first, so that an invalid one cannot cause a partial deletion.
                 var all = await JobName.ResolveAllAsync(parsed.GetRequiredValue(names), session, cancel);
-                consent.Get(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
+                consent.Confirm(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
                 foreach (var name in all)
                 {
                     var answer = await session.Api.DeleteJobAsync(name, cancel);
-                    session.Say(answer, name, $"deleted {name}");
-                    foreach (var warning in answer.Value.Warnings) session.Terminal.Note(warning);
-                    Unreached.Note(session.Terminal, answer.Value.Unreached);
+                    session.PrintMessage(answer, name, $"deleted {name}");
+                    foreach (var warning in answer.Value.Warnings) session.Terminal.PrintNote(warning);
+                    Unreached.Warn(session.Terminal, answer.Value.Unreached);
                 }
             })
         { names, consent.Option };

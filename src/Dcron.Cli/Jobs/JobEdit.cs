@@ -26,12 +26,12 @@ internal static class JobEdit
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
     {
         var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(name, session, cancel), cancel);
-        if (JobList.Source(new JobOutline(job.Json)) is { Length: > 0 } source)
+        if (JobList.FormatSource(new JobOutline(job.Json)) is { Length: > 0 } source)
             throw Failure.Refused($"Job '{name}' is defined by {source}. Edit that line instead.", []);
 
         using var text = new StringWriter();
         text.WriteLine($"# Job {name}. Save and exit to apply your changes. Exit without changes to cancel.");
-        YamlWriter.Write(text, JobShow.DocumentOf(job.Json));
+        YamlWriter.Write(text, JobShow.ExtractDocument(job.Json));
         var file = new EditedFile(name + ".yaml", text.ToString());
         while (true)
         {
@@ -39,19 +39,19 @@ internal static class JobEdit
             if (!file.IsChanged())
             {
                 file.Delete();
-                session.Terminal.Note("nothing was changed");
+                session.Terminal.PrintNote("nothing was changed");
                 return;
             }
 
             try
             {
-                var answer = await session.Api.PutJobAsync(name, Document(file, name, session.Terminal), job.ETag ?? "", cancel);
+                var answer = await session.Api.PutJobAsync(name, ReadEditedDocument(file, name, session.Terminal), job.ETag ?? "", cancel);
                 file.Delete();
-                session.Say(answer, name, $"{ValueText.Change(answer.Value.Change)} {name}");
-                Unreached.Note(session.Terminal, answer.Value.Unreached);
+                session.PrintMessage(answer, name, $"{ValueText.FormatChange(answer.Value.Change)} {name}");
+                Unreached.Warn(session.Terminal, answer.Value.Unreached);
                 return;
             }
-            catch (Failure failure) when (WantsAnotherTry(session.Terminal, failure))
+            catch (Failure failure) when (AskToEditAgain(session.Terminal, failure))
             {
                 // Reopen the editor with the user's edits.
             }
@@ -63,22 +63,22 @@ internal static class JobEdit
         }
     }
 
-    private static string Document(EditedFile file, string name, Terminal terminal)
+    private static string ReadEditedDocument(EditedFile file, string name, Terminal terminal)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file.Path, terminal), file.Path);
-        var document = documents.Count == 1 ? documents[0].Json : throw Failure.WrongCall($"{file.Path} must contain 1 job, not {documents.Count}.");
-        if (document.ValueKind != JsonValueKind.Object) throw Failure.WrongCall($"{file.Path} no longer contains a job document.");
+        var document = documents.Count == 1 ? documents[0].Json : throw Failure.UsageError($"{file.Path} must contain 1 job, not {documents.Count}.");
+        if (document.ValueKind != JsonValueKind.Object) throw Failure.UsageError($"{file.Path} no longer contains a job document.");
         return new JobOutline(document).Name == name
             ? document.GetRawText()
-            : throw Failure.WrongCall($"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name.");
+            : throw Failure.UsageError($"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name.");
     }
 
-    private static bool WantsAnotherTry(Terminal terminal, Failure failure)
+    private static bool AskToEditAgain(Terminal terminal, Failure failure)
     {
         // After a concurrent change to the job, any retry would be rejected too.
-        if (!terminal.CanAsk || failure.ExitCode == ExitCode.Unreachable || failure.Status == (int)HttpStatusCode.PreconditionFailed) return false;
-        terminal.Note(failure.Message);
-        foreach (var detail in failure.Details) terminal.Note("  " + detail);
-        return terminal.Ask("Edit again? [Y/n]")?.Trim().ToLowerInvariant() is "" or "y" or "yes";
+        if (!terminal.CanPrompt || failure.ExitCode == ExitCode.Unreachable || failure.Status == (int)HttpStatusCode.PreconditionFailed) return false;
+        terminal.PrintNote(failure.Message);
+        foreach (var detail in failure.Details) terminal.PrintNote("  " + detail);
+        return terminal.Prompt("Edit again? [Y/n]")?.Trim().ToLowerInvariant() is "" or "y" or "yes";
     }
 }

@@ -23,10 +23,10 @@ internal static class JobHistory
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted < 1) throw Failure.WrongCall($"--limit must be at least 1, not {wanted}.");
+                if (wanted < 1) throw Failure.UsageError($"--limit must be at least 1, not {wanted}.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 var executions = session.Api.ListJobExecutionsAsync(job, wanted, HasBegun, cancel);
-                if (TimeText.InstantOf(parsed, since, session.Terminal) is { } from)
+                if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
                     executions = session.NoteIfEmpty(executions.TakeWhile(item => item.Value.Due >= from), "No executions were due since that time.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
             })
@@ -49,7 +49,7 @@ internal static class JobHistory
                 var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
                 grid.Add(
                     execution.Id, ended, attempt.Node, attempt.Number,
-                    AttemptText.Started(attempt), AttemptText.Took(attempt), attempt.ExitCode, reason);
+                    AttemptText.Started(attempt), AttemptText.Duration(attempt), attempt.ExitCode, reason);
             }
         }
 

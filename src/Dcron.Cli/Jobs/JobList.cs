@@ -10,15 +10,15 @@ internal static class JobList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var search = Text("--search", "TEXT", "Filter by text in the name, description, labels or command.");
-        var label = Text("--label", "NAME=VALUE", "Filter by label.");
-        var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
-        var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
-        var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var search = StringOption("--search", "TEXT", "Filter by text in the name, description, labels or command.");
+        var label = StringOption("--label", "NAME=VALUE", "Filter by label.");
+        var state = StringOption("--state", "STATE", "Filter by state, such as paused or running.");
+        var outcome = StringOption("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
+        var node = StringOption("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
         var blocked = new Option<bool>("--blocked") { Description = "Only enabled jobs that cannot run, or whose node does not report their runs." };
-        var sort = Text("--sort", "ORDER", "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next.");
+        var sort = StringOption("--sort", "ORDER", "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next.");
         var deleted = new Option<bool>("--deleted") { Description = "List all deleted jobs that can be restored. Filters do not apply." };
-        var watching = new Watching();
+        var watching = new WatchOption();
         return new Verb(
             "list",
             "Lists jobs with their next due time and last outcome.",
@@ -32,8 +32,8 @@ internal static class JobList
                 { Blocked = parsed.GetValue(blocked) };
                 if (parsed.GetValue(deleted))
                 {
-                    if (filter != new JobFilter()) session.Terminal.Note("--deleted lists all deleted jobs. Filters and --sort are ignored.");
-                    return JobRestore.PrintAsync(session, cancel);
+                    if (filter != new JobFilter()) session.Terminal.PrintNote("--deleted lists all deleted jobs. Filters and --sort are ignored.");
+                    return JobRestore.PrintDeletedAsync(session, cancel);
                 }
 
                 // A note would be repeated on every refresh.
@@ -43,7 +43,7 @@ internal static class JobList
         { search, label, state, outcome, node, blocked, sort, deleted, watching.Option };
     }
 
-    private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(Session session, JobFilter filter, bool notesNoMatch, CancellationToken cancel)
     {
@@ -58,7 +58,7 @@ internal static class JobList
         var (rows, isStale) = (new List<string[]>(), false);
         await foreach (var job in jobs)
         {
-            rows.Add(Row(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
+            rows.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));
             isStale |= job.IsStale;
         }
 
@@ -68,11 +68,11 @@ internal static class JobList
         var grid = new Grid(headings[..columns]);
         foreach (var row in rows) grid.Add(row[..columns]);
         grid.Print(terminal);
-        if (isStale) terminal.Note("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
+        if (isStale) terminal.PrintNote("This list is outdated, and jobs may not be running: the scheduler or its journal is unavailable. Run 'dcron doctor'.");
     }
 
     // Warnings are truncated on a terminal, or every row would wrap. 'dcron job show' has the full text.
-    private static string[] Row(JobResponse job, JobOutline outline, bool isShort)
+    private static string[] ToRow(JobResponse job, JobOutline outline, bool isShort)
     {
         var nextDue = job.Next is [var next, ..] ? next.Text() : "";
         var lastOutcome = job.Last switch
@@ -82,13 +82,13 @@ internal static class JobList
             _ => "",
         };
         var warnings = Excerpt.Head(string.Join("; ", job.Warnings), isShort ? 32 : int.MaxValue);
-        return [outline.Name, Schedule(outline), outline.Timezone, State(job), nextDue, lastOutcome, warnings, Source(outline)];
+        return [outline.Name, FormatSchedule(outline), outline.Timezone, FormatState(job), nextDue, lastOutcome, warnings, FormatSource(outline)];
     }
 
     /// <summary>The watched crontab that defines the job, or empty if there is none.</summary>
-    public static string Source(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Some(crontab.Nodes)}" : "";
+    public static string FormatSource(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Summarize(crontab.Nodes)}" : "";
 
-    public static string State(JobResponse job)
+    public static string FormatState(JobResponse job)
     {
         if (job.Fault is { Length: > 0 }) return "quarantined";
         if (job.Paused is not null) return "paused";
@@ -97,7 +97,7 @@ internal static class JobList
     }
 
     // Dependencies use the server's format, such as "after a, b (failure, any)".
-    public static string Schedule(JobOutline job)
+    public static string FormatSchedule(JobOutline job)
     {
         if (job.After is not { } after) return job.Schedule;
         var words = string.Join(", ", new[] { after.On, after.Join }.Where(word => word.Length > 0));

@@ -17,7 +17,7 @@ internal static class JobPuts
     public sealed record Result(JobPut Put, Response<JobResponse>? Answer, Failure? Refusal)
     {
         /// <summary><c>created</c>, <c>updated</c> or <c>unchanged</c>. Empty if the document was rejected.</summary>
-        public string Change => ValueText.Change(Answer?.Value.Change);
+        public string Change => ValueText.FormatChange(Answer?.Value.Change);
 
         public IReadOnlyList<string> Unreached => Answer?.Value.Unreached ?? [];
     }
@@ -35,7 +35,7 @@ internal static class JobPuts
         var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
         await Parallel.ForAsync(0, puts.Count, many, async (i, stop) =>
         {
-            results[i] = await ResultOfAsync(puts[i], send(puts[i], stop));
+            results[i] = await CaptureResultAsync(puts[i], send(puts[i], stop));
             onEach?.Invoke();
         });
         return results;
@@ -46,11 +46,11 @@ internal static class JobPuts
     {
         var refused = results.Where(result => result.Refusal is not null).ToList();
         if (refused.Count == 0) return;
-        var lines = refused.SelectMany(Lines).ToList();
+        var lines = refused.SelectMany(FormatRejection).ToList();
         throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected", lines);
     }
 
-    private static async Task<Result> ResultOfAsync(JobPut put, Task<Response<JobResponse>> sent)
+    private static async Task<Result> CaptureResultAsync(JobPut put, Task<Response<JobResponse>> sent)
     {
         try
         {
@@ -62,7 +62,7 @@ internal static class JobPuts
         }
     }
 
-    private static IEnumerable<string> Lines(Result result)
+    private static IEnumerable<string> FormatRejection(Result result)
     {
         var job = $"{result.Put.Place}: job '{result.Put.Name}'";
         return result.Refusal!.Details.Count == 0 ? [$"{job}: {result.Refusal.Message}"] : result.Refusal.Details.Select(detail => $"{job}: {detail}");

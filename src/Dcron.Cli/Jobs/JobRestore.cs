@@ -24,22 +24,22 @@ internal static class JobRestore
             {
                 var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
-                    throw Failure.WrongCall("Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs.");
-                if (TimeText.InstantOf(parsed, since, session.Terminal) is { } from)
+                    throw Failure.UsageError("Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs.");
+                if (TimeText.ReadInstant(parsed, since, session.Terminal) is { } from)
                 {
                     await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
                         if (job.Value.DeletedAt >= from) all.Add(job.Value.Name);
-                    if (all.Count == 0) session.Terminal.Note("No jobs were deleted since that time.");
+                    if (all.Count == 0) session.Terminal.PrintNote("No jobs were deleted since that time.");
                 }
 
-                foreach (var name in all) JobName.Checked(name);
+                foreach (var name in all) JobName.Validate(name);
                 foreach (var name in all)
                 {
                     var answer = await RestoreAsync(session, name, cancel);
-                    var said = answer.Value.Change == "none" ? $"{name} is not deleted; nothing to restore"
+                    var message = answer.Value.Change == "none" ? $"{name} is not deleted; nothing to restore"
                         : $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}";
-                    session.Say(answer, name, said);
-                    foreach (var warning in answer.Value.Warnings) session.Terminal.Note($"job '{name}': {warning}");
+                    session.PrintMessage(answer, name, message);
+                    foreach (var warning in answer.Value.Warnings) session.Terminal.PrintNote($"job '{name}': {warning}");
                 }
             })
         { names, since };
@@ -62,7 +62,7 @@ internal static class JobRestore
         }
     }
 
-    public static Task PrintAsync(Session session, CancellationToken cancel)
+    public static Task PrintDeletedAsync(Session session, CancellationToken cancel)
     {
         var jobs = session.Api.ListDeletedJobsAsync(cancel);
         return session.PrintListAsync(jobs, job => job.Name, async () =>
@@ -72,8 +72,8 @@ internal static class JobRestore
             var grid = new Grid(((string[])["Name", "Deleted", "Kept until", "Schedule", "Command"])[..columns]);
             await foreach (var job in jobs.Select(item => item.Value))
             {
-                var command = job.Definition.Raw("Work")?.Raw("Command")?.AsText();
-                grid.Add(((object?[])[job.Name, job.DeletedAt, job.KeptUntil, JobList.Schedule(new(job.Definition)), command])[..columns]);
+                var command = job.Definition.FindMember("Work")?.FindMember("Command")?.AsText();
+                grid.Add(((object?[])[job.Name, job.DeletedAt, job.KeptUntil, JobList.FormatSchedule(new(job.Definition)), command])[..columns]);
             }
 
             grid.Print(session.Terminal);

@@ -47,10 +47,10 @@ internal static class JobRevisions
         foreach (var one in earlier)
         {
             var job = new JobOutline(one.Definition);
-            grid.Add(one.Revision, one.Until, JobList.Schedule(job), job.Timezone);
+            grid.Add(one.Revision, one.Until, JobList.FormatSchedule(job), job.Timezone);
         }
 
         grid.Print(terminal);
-        if (earlier.Count == 0) terminal.Note("No earlier revisions are recorded.");
+        if (earlier.Count == 0) terminal.PrintNote("No earlier revisions are recorded.");
     }
 }

@@ -26,7 +26,7 @@ internal static class JobRun
             async (parsed, session, cancel) =>
             {
                 UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
-                var (typed, run) = (JobName.Checked(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
+                var (typed, run) = (JobName.Validate(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
                 var job = await JobName.ResolveAsync(typed, session, cancel);
                 var follow = parsed.GetValue(shared.Follow);
                 if (parsed.GetValue(dryRun)) await RunPreview.PrintAsync(session, job, run, cancel);
@@ -47,9 +47,9 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                if (UsageErrors.BeforeDashes(parsed, shared.Arguments).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
+                if (UsageErrors.GetValuesBeforeDashes(parsed, shared.Arguments).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
                 {
-                    session.Terminal.Note($"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
+                    session.Terminal.PrintNote($"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
                         + "Use 'dcron run', which has --wait and --dry-run and rejects unknown options. Arguments for the job go after '--'.");
                 }
 
@@ -64,7 +64,7 @@ internal static class JobRun
     }
 
     private static void PrintId(Session session, Response<RunStartedResponse> started) =>
-        session.Say(started, started.Value.ExecutionId, started.Value.ExecutionId);
+        session.PrintMessage(started, started.Value.ExecutionId, started.Value.ExecutionId);
 
     // The idempotency key makes it safe to repeat the request during a failover. A server that has never answered is not retried.
     private static async Task<string> StartReliablyAsync(Session session, string job, RunRequest run, CancellationToken cancel)
@@ -86,7 +86,7 @@ internal static class JobRun
                     throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]);
                 }
 
-                if (first) session.Terminal.Note($"{failure.Message.TrimEnd('.')}. Retrying for up to {FailoverTimeout.TotalSeconds:0} s.");
+                if (first) session.Terminal.PrintNote($"{failure.Message.TrimEnd('.')}. Retrying for up to {FailoverTimeout.TotalSeconds:0} s.");
             }
 
             await Task.Delay(RetryDelay, clock, cancel);
@@ -96,7 +96,7 @@ internal static class JobRun
     // When following, standard output carries only the job's output.
     private static async Task WaitAsync(Session session, string id, bool follow, CancellationToken cancel)
     {
-        (follow || !session.ForPeople ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
+        (follow || !session.IsHumanReadable ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
         session.Terminal.Out.Flush();
         var execution = await new ExecutionFollow(session, id) { PrintsOutput = follow, IsKnownToExist = true }.RunAsync(cancel);
         session.Print(execution, _ => [id], _ => { });

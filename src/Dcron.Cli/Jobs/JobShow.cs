@@ -11,8 +11,8 @@ namespace Dcron.Cli.Jobs;
 internal static class JobShow
 {
     /// <summary>The fields that the server adds. All others belong to the job document, including those unknown to this client.</summary>
-    private static readonly string[] ServerOwned =
-        [.. typeof(JobResponse).GetConstructors()[0].GetParameters().Select(member => JsonMembers.NameOf(member.Name!))];
+    private static readonly string[] ServerOwnedFields =
+        [.. typeof(JobResponse).GetConstructors()[0].GetParameters().Select(member => JsonMembers.ToJsonName(member.Name!))];
 
     public static Verb Build(GlobalOptions options)
     {
@@ -27,24 +27,24 @@ internal static class JobShow
             {
                 var job = await session.Api.GetJobAsync(await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), cancel);
                 string[] names = [new JobOutline(job.Json).Name];
-                var firing = session.ForPeople && !parsed.GetValue(document) ? await FiringAsync(session, names[0], cancel) : [];
-                if (parsed.GetValue(document)) session.Print(DocumentOf(job.Json), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job.Json)));
+                var firing = session.IsHumanReadable && !parsed.GetValue(document) ? await GetFiringAlertsAsync(session, names[0], cancel) : [];
+                if (parsed.GetValue(document)) session.Print(ExtractDocument(job.Json), names, () => JsonOutput.Print(session.Terminal, ExtractDocument(job.Json)));
                 else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json, firing));
             })
         { name, document };
     }
 
     /// <summary>Extracts the job document from a job response.</summary>
-    public static JsonElement DocumentOf(JsonElement job) => JsonOutput.Element(json =>
+    public static JsonElement ExtractDocument(JsonElement job) => JsonOutput.BuildElement(json =>
     {
         json.WriteStartObject();
         foreach (var member in job.EnumerateObject())
-            if (!ServerOwned.Contains(member.Name)) member.WriteTo(json);
+            if (!ServerOwnedFields.Contains(member.Name)) member.WriteTo(json);
 
         json.WriteEndObject();
     });
 
-    private static async Task<IReadOnlyList<AlertResponse>> FiringAsync(Session session, string job, CancellationToken cancel)
+    private static async Task<IReadOnlyList<AlertResponse>> GetFiringAlertsAsync(Session session, string job, CancellationToken cancel)
     {
         try
         {
@@ -53,7 +53,7 @@ internal static class JobShow
         catch (Failure failure)
         {
             // Earlier releases have no such filter, or no alerts.
-            if (failure.Status is not (400 or 404)) session.Terminal.Note($"The job's alerts are not shown: {failure.Message}");
+            if (failure.Status is not (400 or 404)) session.Terminal.PrintNote($"The job's alerts are not shown: {failure.Message}");
             return [];
         }
     }
@@ -63,15 +63,15 @@ internal static class JobShow
         var facts = new Facts();
         // Filter inline instead of extracting the document: starting a JSON writer would slow down the command.
         foreach (var member in json.EnumerateObject())
-            if (!ServerOwned.Contains(member.Name)) Add(facts, member.Name, member.Value);
+            if (!ServerOwnedFields.Contains(member.Name)) AddFlattened(facts, member.Name, member.Value);
 
-        facts.Add("state", JobList.State(job));
+        facts.Add("state", JobList.FormatState(job));
         facts.Add("fault", job.Fault);
         facts.Add("firing", string.Join('\n', firing.Select(alert => $"{alert.Kind} since {alert.At.Text()}: {StoredReason.Display(alert.Cause)}")));
         if (job.Paused is { } pause)
         {
             var withOthers = pause.Rule is { Length: > 0 } rule ? $" (by pause rule {rule}; see 'dcron cluster show')" : "";
-            facts.Add("paused", PauseOptions.Line(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
+            facts.Add("paused", PauseOptions.Describe(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
         }
 
         var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" (jitter up to {jitter})" : "";
@@ -82,30 +82,30 @@ internal static class JobShow
         facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
         facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
         facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd())));
-        AddFollows(facts, job);
+        AddDependencyAndBackfillFacts(facts, job);
         facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
         facts.Print(terminal);
     }
 
-    private static void AddFollows(Facts facts, JobResponse job)
+    private static void AddDependencyAndBackfillFacts(Facts facts, JobResponse job)
     {
         facts.Add("warning", string.Join('\n', job.Warnings));
-        facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(Waiting)));
+        facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(DescribeWaitingJoin)));
         facts.Add("dependent jobs", piped: "followed by", string.Join(", ", job.Followers));
-        if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.Progress(backfill));
+        if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.DescribeProgress(backfill));
     }
 
-    private static string Waiting(JoinResponse join)
+    private static string DescribeWaitingJoin(JoinResponse join)
     {
         var missing = string.Join(", ", join.Missing);
         return $"{join.Due.Text()} {join.Suffix}".TrimEnd() + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
     // Flattens nested objects to dotted names, such as "work.kind", which validation errors also use.
-    public static void Add(Facts facts, string name, JsonElement value)
+    public static void AddFlattened(Facts facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)
-            foreach (var member in value.EnumerateObject()) Add(facts, $"{name}.{member.Name}", member.Value);
+            foreach (var member in value.EnumerateObject()) AddFlattened(facts, $"{name}.{member.Name}", member.Value);
         else
             facts.Add(name, value.ToString() is "" && value.ValueKind == JsonValueKind.String ? "\"\"" : value.ToString());
     }

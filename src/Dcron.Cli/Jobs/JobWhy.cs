@@ -27,8 +27,8 @@ internal static class JobWhy
             async (parsed, session, cancel) =>
             {
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
-                var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
-                if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME cannot be combined with --from or --to.");
+                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
+                if (at is not null && (begin ?? end) is not null) throw Failure.UsageError("TIME cannot be combined with --from or --to.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
                 {
@@ -41,13 +41,13 @@ internal static class JobWhy
 
     private static void PrintList(Terminal terminal, WhyResponse answer, bool hasRange)
     {
-        PrintNow(terminal, answer);
+        PrintCurrentState(terminal, answer);
         var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { EndsWithReason = true };
         foreach (var due in answer.Items)
-            grid.Add(Due(due), due.Outcome, due.Node, Late(due), Candidates(due, named: 3), due.Reason);
+            grid.Add(FormatDue(due), due.Outcome, due.Node, FormatLateness(due), FormatCandidates(due, maxNames: 3), due.Reason);
         if (grid.Count == 0)
         {
-            terminal.Note(hasRange
+            terminal.PrintNote(hasRange
                 ? "The job was not due in this range. Run 'dcron why NAME TIME' to see why it was not due at a specific time."
                 : $"The job has no recent due times. Run 'dcron job history {answer.Job}' to list its executions, including manual runs.");
             return;
@@ -57,22 +57,22 @@ internal static class JobWhy
         grid.Print(terminal);
     }
 
-    private static void PrintNow(Terminal terminal, WhyResponse answer)
+    private static void PrintCurrentState(Terminal terminal, WhyResponse answer)
     {
         var next = answer.Next is { } due ? $"next due {due.Text()}" : "no upcoming due time";
         terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
         if (reasons.Count > 0) terminal.Out.WriteLine("Currently blocked by:");
-        else if (answer.Finding is { } found) terminal.Out.WriteLine(Shown($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}"));
+        else if (answer.Finding is { } found) terminal.Out.WriteLine(ReplaceControlCharacters($"The job is failing: {found.Cause.TrimEnd('.')}. {found.Remedy}"));
         else terminal.Out.WriteLine("Nothing is blocking this job.");
-        foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
+        foreach (var reason in reasons) terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
     }
 
     private static void PrintDetail(Terminal terminal, WhyResponse answer)
     {
         var reasons = answer.NothingDue;
         if (reasons.Count > 0) terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
-        foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
+        foreach (var reason in reasons) terminal.Out.WriteLine("  " + ReplaceControlCharacters(reason));
         var entries = answer.Items;
         if (reasons.Count > 0 && entries.Count > 0) terminal.Out.WriteLine("Nearest due times:");
         foreach (var entry in entries)
@@ -85,49 +85,49 @@ internal static class JobWhy
         if (entries.Any(entry => entry.Outcome is "Open" or "Pending"))
         {
             terminal.Out.WriteLine();
-            PrintNow(terminal, answer);
+            PrintCurrentState(terminal, answer);
         }
     }
 
     private static void PrintEntry(Terminal terminal, AccountingEntryResponse entry)
     {
         var facts = new Facts();
-        facts.Add("due", Due(entry));
+        facts.Add("due", FormatDue(entry));
         facts.Add("outcome", piped: "became", entry.Outcome);
         facts.Add("reason", piped: "why", StoredReason.Display(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
         facts.Add("node", entry.Node);
-        facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {Late(entry)} late" : "");
+        facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {FormatLateness(entry)} late" : "");
         facts.Add("decided", entry.DecidedAt);
-        facts.Add("candidates", Candidates(entry, named: 10));
-        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', Others(candidates)));
+        facts.Add("candidates", FormatCandidates(entry, maxNames: 10));
+        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', FormatIneligibleNodes(candidates)));
         facts.Print(terminal);
-        if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"Run 'dcron execution output {id}' to see its output.");
+        if (entry.ExecutionId is { Length: > 0 } id) terminal.PrintNote($"Run 'dcron execution output {id}' to see its output.");
     }
 
     // The suffix distinguishes a run triggered by a manual upstream run from one that is due in the same second.
-    private static string Due(AccountingEntryResponse entry) => $"{entry.Due.Text()} {entry.Suffix}".TrimEnd();
+    private static string FormatDue(AccountingEntryResponse entry) => $"{entry.Due.Text()} {entry.Suffix}".TrimEnd();
 
     // Delays of 10 s or more are truncated to whole seconds.
-    private static string Late(AccountingEntryResponse entry)
+    private static string FormatLateness(AccountingEntryResponse entry)
     {
         if (!DurationText.TryParse(entry.Late, out var late) || late < TimeSpan.FromSeconds(10)) return entry.Late ?? "";
         return DurationText.Format(TimeSpan.FromSeconds(Math.Floor(late.TotalSeconds)));
     }
 
-    private static IEnumerable<string> Others(CandidatesResponse candidates)
+    private static IEnumerable<string> FormatIneligibleNodes(CandidatesResponse candidates)
     {
         var others = candidates.Others.Select(other => $"{other.Node}: {other.Reason}").ToList();
         return candidates.OtherCount > others.Count ? others.Append($"and {candidates.OtherCount - others.Count} more") : others;
     }
 
-    private static string Candidates(AccountingEntryResponse entry, int named)
+    private static string FormatCandidates(AccountingEntryResponse entry, int maxNames)
     {
         if (entry.Candidates is not { } candidates) return "";
-        var nodes = candidates.Nodes.Take(named).ToList();
+        var nodes = candidates.Nodes.Take(maxNames).ToList();
         if (nodes.Count == 0) return "none";
         return string.Join(",", nodes) + (candidates.Count > nodes.Count ? $" and {candidates.Count - nodes.Count} more" : "");
     }
 
-    private static string Shown(string text) => new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
+    private static string ReplaceControlCharacters(string text) => new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
 }

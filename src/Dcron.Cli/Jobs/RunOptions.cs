@@ -56,7 +56,7 @@ internal sealed class RunOptions
         return new RunRequest
         {
             Environment = variables, Inputs = given, Arguments = parsed.GetValue(Arguments), Force = parsed.GetValue(force),
-            InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? terminal.Account, IdempotencyKey = parsed.GetValue(key),
+            InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? terminal.UserName, IdempotencyKey = parsed.GetValue(key),
         };
     }
 }

@@ -17,21 +17,21 @@ internal static class RunPreview
     public static async Task PrintAsync(Session session, string name, RunRequest run, CancellationToken cancel)
     {
         var job = await session.Api.GetJobAsync(name, cancel);
-        var request = RunDocument.Read(JsonOutput.Element(json => WriteRequest(json, run)), out var invalid);
+        var request = RunDocument.Read(JsonOutput.BuildElement(json => WriteRequest(json, run)), out var invalid);
         List<string> problems = [.. invalid.Select(problem => problem.ToString())];
-        if (!JobDocument.TryRead(JobShow.DocumentOf(job.Json), JobId.Of(name), out var definition, out _))
-            session.Terminal.Note("This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked.");
+        if (!JobDocument.TryRead(JobShow.ExtractDocument(job.Json), JobId.Of(name), out var definition, out _))
+            session.Terminal.PrintNote("This version of dcron cannot parse the job's definition, so inputs and the overlap policy were not checked.");
         else if (problems.Count == 0)
             problems.AddRange(Check(definition, job.Value, request, session.Terminal.Clock.GetUtcNow()).OfType<string>());
         if (problems.Count > 0) throw Failure.Refused($"Dry run: a run of '{name}' would be rejected.", problems);
 
         // Values are left out because they may be secrets.
-        var preview = JsonOutput.Element(json =>
+        var preview = JsonOutput.BuildElement(json =>
         {
             json.WriteStartObject();
             json.WriteBoolean("dryRun", true);
             json.WriteString("job", name);
-            if (job.Json.Raw("Work") is { } work)
+            if (job.Json.FindMember("Work") is { } work)
             {
                 json.WritePropertyName("work");
                 work.WriteTo(json);
@@ -45,18 +45,18 @@ internal static class RunPreview
             json.WriteEndObject();
         });
         session.Print(preview, [name], () => Print(session.Terminal, preview));
-        foreach (var warning in job.Value.Warnings) session.Terminal.Note($"Warning: {warning}");
-        session.Terminal.Note("Dry run: nothing was started. Permissions and node availability are checked when the job is run.");
+        foreach (var warning in job.Value.Warnings) session.Terminal.PrintNote($"Warning: {warning}");
+        session.Terminal.PrintNote("Dry run: nothing was started. Permissions and node availability are checked when the job is run.");
     }
 
     private static IEnumerable<string?> Check(JobDefinition definition, JobResponse job, RunDocument request, DateTimeOffset now)
     {
         // A rerun inherits inputs from the execution that it replaces, which only the server can read.
-        if (request.InPlaceOf is not { } replaced) yield return InputRules.WhyNot(definition.Inputs, request.Overrides.Environment);
+        if (request.InPlaceOf is not { } replaced) yield return InputRules.WhyInvalid(definition.Inputs, request.Overrides.Environment);
         else if (replaced.Job != definition.Name) yield return $"{replaced} is not an execution of this job";
         if (request.InPlaceOf is not null) yield return WatchedJobs.WhyNoRerun(definition);
         if (!request.Overrides.IsEmpty) yield return WatchedJobs.WhyNoOverrides(definition);
-        yield return request.Overrides.WhyNot(definition.Work);
+        yield return request.Overrides.WhyNotApplicable(definition.Work);
         if (!request.Force && definition.Overlap == OverlapPolicy.Skip && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished)
             yield return $"{unfinished.Id} has not finished and the job's overlap policy is skip; wait for it, or use --force";
     }
@@ -64,7 +64,7 @@ internal static class RunPreview
     private static void Print(Terminal terminal, JsonElement preview)
     {
         var facts = new Facts();
-        foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun")) JobShow.Add(facts, member.Name, member.Value);
+        foreach (var member in preview.EnumerateObject().Where(member => member.Name != "dryRun")) JobShow.AddFlattened(facts, member.Name, member.Value);
         facts.Print(terminal);
     }
 

@@ -25,14 +25,14 @@ internal static class SchedulePreview
             async (parsed, session, cancel) =>
             {
                 var preview = await session.Api.PreviewScheduleAsync(
-                    parsed.GetRequiredValue(schedule), parsed.GetValue(zone), parsed.GetValue(count), TimeText.Of(parsed, from, session.Terminal),
+                    parsed.GetRequiredValue(schedule), parsed.GetValue(zone), parsed.GetValue(count), TimeText.ReadOption(parsed, from, session.Terminal),
                     parsed.GetValue(name), cancel);
                 var times = preview.Value.Items.Select(due => due.Text()).ToList();
                 session.Print(preview.Json, times, () => times.ForEach(session.Terminal.Out.WriteLine));
-                if (times.Count == 0) session.Terminal.Note("The schedule has no due times after that time.");
-                var words = ScheduleSummary.Of(session.Terminal, preview.Value.Schedule, preview.Value.Timezone, parsed.GetValue(name) ?? DefaultName);
-                if (session.ForPeople && words is not null) session.Terminal.Note($"Schedule: {words}");
-                foreach (var warning in preview.Value.Warnings) session.Terminal.Note($"Warning: {warning}");
+                if (times.Count == 0) session.Terminal.PrintNote("The schedule has no due times after that time.");
+                var words = ScheduleSummary.Describe(session.Terminal, preview.Value.Schedule, preview.Value.Timezone, parsed.GetValue(name) ?? DefaultName);
+                if (session.IsHumanReadable && words is not null) session.Terminal.PrintNote($"Schedule: {words}");
+                foreach (var warning in preview.Value.Warnings) session.Terminal.PrintNote($"Warning: {warning}");
             })
         { schedule, zone, count, from, name };
     }

@@ -9,11 +9,11 @@ namespace Dcron.Cli.Jobs;
 internal static class ScheduleSummary
 {
     /// <summary>For example, <c>on weekdays at 04:30, UTC</c>. Null without a terminal, or if this version cannot parse the schedule.</summary>
-    public static string? Of(Terminal terminal, string text, string zone, string name)
+    public static string? Describe(Terminal terminal, string text, string zone, string name)
     {
         if (!terminal.OutIsTerminal || !JobId.TryOf(name, out var job)) return null;
         if (!ScheduleParser.TryParse(text, zone.Length > 0 ? zone : null, job, out var schedule, out _)) return null;
-        var words = ScheduleWords.Of(schedule).TrimEnd(',');
+        var words = ScheduleWords.Describe(schedule).TrimEnd(',');
         return ScheduleWords.ZoneOf(schedule) is { } zoneName ? $"{words}, {zoneName}" : words;
     }
 
@@ -21,6 +21,6 @@ internal static class ScheduleSummary
     public static string Suffix(Terminal terminal, Response<JobResponse> saved)
     {
         var job = new JobOutline(saved.Json);
-        return Of(terminal, job.Schedule, job.Timezone, job.Name) is { } words ? $" ({words})" : "";
+        return Describe(terminal, job.Schedule, job.Timezone, job.Name) is { } words ? $" ({words})" : "";
     }
 }

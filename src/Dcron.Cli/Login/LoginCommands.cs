@@ -29,70 +29,70 @@ internal static class LoginCommands
         options,
         async (parsed, session, cancel) =>
         {
-            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.WrongCall("Logins are stored in contexts. Use --context instead of --endpoint.");
+            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.UsageError("Logins are stored in contexts. Use --context instead of --endpoint.");
             var file = ContextCommands.Open(session.Terminal);
-            if ((parsed.GetValue(options.Context) ?? file.InUse) is not { } name || LoginIn(file.TokenOf(name)) is not { } token)
-                throw Failure.WrongCall("Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'.");
-            using var mine = options.Open(parsed, file.EndpointsOf(name), token.Text);
+            if ((parsed.GetValue(options.Context) ?? file.CurrentName) is not { } name || ParseLoginToken(file.FindToken(name)) is not { } token)
+                throw Failure.UsageError("Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'.");
+            using var tokenSession = options.Open(parsed, file.GetEndpoints(name), token.Text);
             try
             {
-                await mine.Api.RevokeTokenAsync(token.Id, cancel);
+                await tokenSession.Api.RevokeTokenAsync(token.Id, cancel);
             }
             catch (Failure refused) when (refused.Status == 401)
             {
                 // The session has already ended.
             }
 
-            session.Terminal.Note($"signed out of {name}");
+            session.Terminal.PrintNote($"signed out of {name}");
         });
 
     private static async Task LoginAsync(GlobalOptions options, ParseResult parsed, string? url, Session session, CancellationToken cancel)
     {
         var (terminal, file) = (session.Terminal, ContextCommands.Open(session.Terminal));
-        var address = GlobalOptions.AddressOf(url ?? session.Api.Connection.Endpoint, "the address");
+        var address = GlobalOptions.ParseNodeUrl(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
-        var name = parsed.GetValue(options.Context) ?? NameFor(file, address);
-        if (!IsFree(file, name))
-            throw Failure.WrongCall($"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context.");
+        var name = parsed.GetValue(options.Context) ?? ChooseContextName(file, address);
+        if (!CanReplaceToken(file, name))
+            throw Failure.UsageError($"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context.");
 
-        terminal.Note($"Open {endpoint}/me in a browser on any machine and choose 'Show a login token'.");
-        var token = Ask(terminal);
-        using var mine = options.Open(parsed, [endpoint], token.Text);
-        var answer = await mine.Api.WhoAmIAsync(cancel);
+        terminal.PrintNote($"Open {endpoint}/me in a browser on any machine and choose 'Show a login token'.");
+        var token = ReadLoginToken(terminal);
+        using var tokenSession = options.Open(parsed, [endpoint], token.Text);
+        var answer = await tokenSession.Api.WhoAmIAsync(cancel);
         var me = answer.Value;
         // Reload the file, which may have changed while the user was in the browser.
         file = ContextCommands.Open(terminal);
-        var known = file.EndpointsOf(name);
-        file.Set(name, known.Any(one => IsSame(one, address)) ? [endpoint, .. known.Where(one => !IsSame(one, address))] : [endpoint], token.Text);
+        var known = file.GetEndpoints(name);
+        file.Set(name, known.Any(one => IsSameUrl(one, address)) ? [endpoint, .. known.Where(one => !IsSameUrl(one, address))] : [endpoint], token.Text);
         file.Use(name);
         file.Save();
 
         var role = me.Role + (me.Labels.Text() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
-        var said = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
-        session.Say(answer, name, said);
+        var message = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
+        session.PrintMessage(answer, name, message);
         foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v => terminal.Variable(v) is { Length: > 0 }))
-            terminal.Note($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
+            terminal.PrintNote($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
     }
 
-    private static Token Ask(Terminal terminal)
+    private static Token ReadLoginToken(Terminal terminal)
     {
-        var text = terminal.CanAsk ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):") : InputFile.ReadText("-", terminal);
-        if (!Token.TryParse(text, out _, out var problem)) throw Failure.WrongCall(problem);
-        return LoginIn(text) ?? throw Failure.WrongCall("Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'.");
+        var text = terminal.CanPrompt ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):") : InputFile.ReadText("-", terminal);
+        if (!Token.TryParse(text, out _, out var problem)) throw Failure.UsageError(problem);
+        return ParseLoginToken(text) ?? throw Failure.UsageError("Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'.");
     }
 
-    private static string NameFor(ContextFile file, Uri address)
+    private static string ChooseContextName(ContextFile file, Uri address)
     {
         var host = address.Host.Trim('[', ']').Replace(':', '-');
-        var known = file.All.Where(one => file.EndpointsOf(one.Name).Any(url => IsSame(url, address)) && IsFree(file, one.Name)).Select(one => one.Name);
-        var fresh = Enumerable.Range(1, file.All.Count + 1).Select(n => n == 1 ? host : $"{host}-{n}").Where(name => file.EndpointOf(name) is null);
-        return known.OrderBy(name => name != file.InUse).Concat(fresh).First();
+        var known = file.All.Where(one => file.GetEndpoints(one.Name).Any(url => IsSameUrl(url, address)) && CanReplaceToken(file, one.Name)).Select(one => one.Name);
+        var fresh = Enumerable.Range(1, file.All.Count + 1).Select(n => n == 1 ? host : $"{host}-{n}").Where(name => file.FindEndpoint(name) is null);
+        return known.OrderBy(name => name != file.CurrentName).Concat(fresh).First();
     }
 
-    private static bool IsSame(string url, Uri address) => url.TrimEnd('/') + "/" == address.AbsoluteUri;
+    private static bool IsSameUrl(string url, Uri address) => url.TrimEnd('/') + "/" == address.AbsoluteUri;
 
     // Never overwrite an API token: the context from 'dcrond init' may hold the only copy of the administrator token.
-    private static bool IsFree(ContextFile file, string name) => file.TokenOf(name) is not { } text || LoginIn(text) is not null;
+    private static bool CanReplaceToken(ContextFile file, string name) => file.FindToken(name) is not { } text || ParseLoginToken(text) is not null;
 
-    private static Token? LoginIn(string? text) => Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;
+    private static Token? ParseLoginToken(string? text) => Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;
 }

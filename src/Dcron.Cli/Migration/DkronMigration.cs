@@ -12,10 +12,10 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
 
     public IReadOnlyList<DkronRecord> Jobs => jobs;
 
-    public int Copied { get; private set; }
+    public int CopiedCount { get; private set; }
 
     /// <summary>The server's latest response for a job. Null if the job has not been sent.</summary>
-    public PlainAnswer? Answer(DkronRecord job) => answers.GetValueOrDefault(job.Name);
+    public PlainAnswer? FindResponse(DkronRecord job) => answers.GetValueOrDefault(job.Name);
 
     public Task CheckAsync(CancellationToken cancel) => SendAsync(jobs, "v1/jobs?dryrun", cancel);
 
@@ -30,7 +30,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
             // In a dependency cycle no job is ready. Send them all, and let the server report the missing parents.
             if (ready.Count == 0) ready = left;
             await SendAsync(ready, "v1/jobs", cancel);
-            Copied += ready.Count(IsAcceptable);
+            CopiedCount += ready.Count(IsAcceptable);
             left = left.Except(ready).ToList();
         }
     }
@@ -42,17 +42,17 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         if (refused.Count == 0) return;
         throw Failure.Refused(
             $"{refused.Count} of {jobs.Count} jobs cannot be copied. {consequence}",
-            [.. refused.Select(job => $"{job.Name}: {Reason(Answer(job))}")]);
+            [.. refused.Select(job => $"{job.Name}: {FormatRejection(FindResponse(job))}")]);
     }
 
-    public bool IsAcceptable(DkronRecord job) => Answer(job) is { IsSuccess: true };
+    public bool IsAcceptable(DkronRecord job) => FindResponse(job) is { IsSuccess: true };
 
-    private static string Reason(PlainAnswer? answer) => answer is { Text.Length: > 0 } ? answer.Text.ReplaceLineEndings(" ") : $"refused without a reason (status {answer?.Status})";
+    private static string FormatRejection(PlainAnswer? answer) => answer is { Text.Length: > 0 } ? answer.Text.ReplaceLineEndings(" ") : $"refused without a reason (status {answer?.Status})";
 
-    private async Task SendAsync(IReadOnlyList<DkronRecord> some, string path, CancellationToken cancel)
+    private async Task SendAsync(IReadOnlyList<DkronRecord> batch, string path, CancellationToken cancel)
     {
         var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
-        await Parallel.ForEachAsync(some, many, async (job, stop) =>
+        await Parallel.ForEachAsync(batch, many, async (job, stop) =>
         {
             var answer = await session.Api.Connection.PostPlainAsync(path, job.Json, stop);
             answers.AddOrUpdate(job.Name, answer, (_, before) => answer with { Notes = [.. before.Notes.Union(answer.Notes)] });

@@ -14,10 +14,10 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
     {
         // Omit the part before an @ from the error, because it may contain a password.
         var server = DkronServer.At(address)
-            ?? throw Failure.WrongCall($"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080.");
+            ?? throw Failure.UsageError($"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080.");
         try
         {
-            return [.. (await server.ReadJobsAsync(timeout, cancel)).Select(job => Of(job, disabled))];
+            return [.. (await server.ReadJobsAsync(timeout, cancel)).Select(job => FromJson(job, disabled))];
         }
         catch (HttpRequestException e)
         {
@@ -25,7 +25,7 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
         }
     }
 
-    private static DkronRecord Of(JsonElement job, bool disabled)
+    private static DkronRecord FromJson(JsonElement job, bool disabled)
     {
         var text = job.GetRawText();
         if (disabled && JsonNode.Parse(text) is JsonObject changed)

@@ -5,7 +5,7 @@ namespace Dcron.Cli.Migration;
 
 internal static class MigrateCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of("migrate", "Copies jobs from other schedulers.", BuildDkron(options));
+    public static Command Build(GlobalOptions options) => Noun.Create("migrate", "Copies jobs from other schedulers.", BuildDkron(options));
 
     private static Verb BuildDkron(GlobalOptions options)
     {

@@ -10,21 +10,21 @@ internal static class MigrationReport
     /// <summary>Prints the jobs of a dry run, then each difference in behaviour with the jobs that it affects.</summary>
     public static void PrintPlan(Session session, DkronMigration migration, bool dryRun)
     {
-        if (dryRun) session.Print(json => WriteJobs(json, migration), Acceptable(migration), () => PrintJobs(session.Terminal, migration));
-        if (!session.ForPeople) return;
-        foreach (var difference in migration.Jobs.SelectMany(job => (migration.Answer(job)?.Notes ?? []).Select(note => (note, job.Name))).GroupBy(each => each.note, each => each.Name))
-            session.Terminal.Note($"{DkronNote.Display(difference.Key)} ({NameList.Some([.. difference])})");
+        if (dryRun) session.Print(json => WriteJobs(json, migration), GetAcceptableNames(migration), () => PrintJobs(session.Terminal, migration));
+        if (!session.IsHumanReadable) return;
+        foreach (var difference in migration.Jobs.SelectMany(job => (migration.FindResponse(job)?.Notes ?? []).Select(note => (note, job.Name))).GroupBy(each => each.note, each => each.Name))
+            session.Terminal.PrintNote($"{DkronNote.Display(difference.Key)} ({NameList.Summarize([.. difference])})");
     }
 
     public static void PrintResult(Session session, DkronMigration migration)
     {
         session.Print(
             json => WriteJobs(json, migration),
-            Acceptable(migration),
-            () => session.Terminal.Out.WriteLine($"{migration.Copied} of {migration.Jobs.Count} jobs copied"));
+            GetAcceptableNames(migration),
+            () => session.Terminal.Out.WriteLine($"{migration.CopiedCount} of {migration.Jobs.Count} jobs copied"));
     }
 
-    private static IEnumerable<string> Acceptable(DkronMigration migration) => migration.Jobs.Where(migration.IsAcceptable).Select(job => job.Name);
+    private static IEnumerable<string> GetAcceptableNames(DkronMigration migration) => migration.Jobs.Where(migration.IsAcceptable).Select(job => job.Name);
 
     private static void PrintJobs(Terminal terminal, DkronMigration migration)
     {
@@ -36,16 +36,16 @@ internal static class MigrationReport
     private static void WriteJobs(Utf8JsonWriter json, DkronMigration migration)
     {
         json.WriteStartObject();
-        json.WriteNumber("copied", migration.Copied);
+        json.WriteNumber("copied", migration.CopiedCount);
         json.WriteStartArray("jobs");
         foreach (var job in migration.Jobs)
         {
             json.WriteStartObject();
             json.WriteString("name", job.Name);
             json.WriteBoolean("acceptable", migration.IsAcceptable(job));
-            if (!migration.IsAcceptable(job)) json.WriteString("reason", migration.Answer(job)?.Text);
+            if (!migration.IsAcceptable(job)) json.WriteString("reason", migration.FindResponse(job)?.Text);
             json.WriteStartArray("notes");
-            foreach (var note in migration.Answer(job)?.Notes ?? []) json.WriteStringValue(note);
+            foreach (var note in migration.FindResponse(job)?.Notes ?? []) json.WriteStringValue(note);
             json.WriteEndArray();
             json.WriteEndObject();
         }

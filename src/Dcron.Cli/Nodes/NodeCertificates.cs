@@ -11,7 +11,7 @@ internal static class NodeCertificates
     public static Verb Invite(GlobalOptions options)
     {
         var roles = new Option<string?>("--roles") { Description = "Any of scheduler,executor,api. Default: all that the store supports.", HelpName = "ROLES" };
-        var lasts = new Option<string>("--for") { Description = "How long the invitation is valid.", HelpName = "DURATION", DefaultValueFactory = _ => "1h" };
+        var validFor = new Option<string>("--for") { Description = "How long the invitation is valid.", HelpName = "DURATION", DefaultValueFactory = _ => "1h" };
         return new Verb(
             "invite",
             "Creates a single-use invitation and prints the command that joins a new node to the cluster.",
@@ -19,15 +19,15 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                session.Print(await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(lasts), cancel), made => [made.Token], made =>
+                session.Print(await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(validFor), cancel), made => [made.Token], made =>
                 {
-                    session.Terminal.Note(
-                        $"Run this on the new machine within {parsed.GetValue(lasts)}. It joins one node with the roles {string.Join(',', made.Roles)}.");
-                    foreach (var note in made.Notes) session.Terminal.Note(note);
+                    session.Terminal.PrintNote(
+                        $"Run this on the new machine within {parsed.GetValue(validFor)}. It joins one node with the roles {string.Join(',', made.Roles)}.");
+                    foreach (var note in made.Notes) session.Terminal.PrintNote(note);
                     session.Terminal.Out.WriteLine(made.Command);
                 });
             })
-        { roles, lasts };
+        { roles, validFor };
     }
 
     public static Verb List(GlobalOptions options) => new(
@@ -35,12 +35,12 @@ internal static class NodeCertificates
         "Lists node certificates, including those of offline and revoked nodes.",
         "dcron node certificates",
         options,
-        async (_, session, cancel) => session.Print(await session.Api.GetCertificatesAsync(cancel), Names, list => Print(session.Terminal, list)));
+        async (_, session, cancel) => session.Print(await session.Api.GetCertificatesAsync(cancel), GetNodeNames, list => Print(session.Terminal, list)));
 
     public static Verb Revoke(GlobalOptions options)
     {
         var name = new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node certificates'." }
-            .Suggest(options, async (api, _, cancel) => Names((await api.GetCertificatesAsync(cancel)).Value));
+            .Suggest(options, async (api, _, cancel) => GetNodeNames((await api.GetCertificatesAsync(cancel)).Value));
         var consent = new Confirmation();
         return new Verb(
             "revoke",
@@ -49,11 +49,11 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                var node = NodeName.Checked(parsed.GetRequiredValue(name));
-                consent.Get(parsed, session.Terminal, $"Revoke node {node}? Its running attempts will be lost, and it will need a new invitation to rejoin.");
+                var node = NodeName.Validate(parsed.GetRequiredValue(name));
+                consent.Confirm(parsed, session.Terminal, $"Revoke node {node}? Its running attempts will be lost, and it will need a new invitation to rejoin.");
                 var done = await session.Api.RevokeNodeAsync(node, cancel);
-                session.Say(done, node, $"revoked {node}");
-                foreach (var note in done.Value.Notes) session.Terminal.Note(note);
+                session.PrintMessage(done, node, $"revoked {node}");
+                foreach (var note in done.Value.Notes) session.Terminal.PrintNote(note);
             })
         { name, consent.Option };
     }
@@ -68,9 +68,9 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                consent.Get(parsed, session.Terminal, "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one.");
+                consent.Confirm(parsed, session.Terminal, "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one.");
                 var answer = await session.Api.RotateAuthorityAsync(cancel);
-                session.Print(answer, Names, list => session.Terminal.Out.WriteLine($"{list.Rotation} Run 'dcron node certificates' to see the progress."));
+                session.Print(answer, GetNodeNames, list => session.Terminal.Out.WriteLine($"{list.Rotation} Run 'dcron node certificates' to see the progress."));
             })
         { consent.Option };
     }
@@ -81,9 +81,9 @@ internal static class NodeCertificates
         foreach (var node in list.Items)
             grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
         if (grid.Count > 0) grid.Print(terminal);
-        else terminal.Note("No node has a certificate, so authentication is disabled. Use 'dcrond init' to create a secured cluster.");
-        if (list.Rotation is { Length: > 0 } rotation) terminal.Note(rotation);
+        else terminal.PrintNote("No node has a certificate, so authentication is disabled. Use 'dcrond init' to create a secured cluster.");
+        if (list.Rotation is { Length: > 0 } rotation) terminal.PrintNote(rotation);
     }
 
-    private static IEnumerable<string> Names(CertificatesResponse list) => list.Items.Select(node => node.Name);
+    private static IEnumerable<string> GetNodeNames(CertificatesResponse list) => list.Items.Select(node => node.Name);
 }

@@ -23,13 +23,13 @@ internal static class NodeDrains
             options,
             async (parsed, session, cancel) =>
             {
-                var (node, patience) = (NodeName.Checked(parsed.GetRequiredValue(name)), parsed.GetValue(wait));
-                if (patience is not null && !DurationText.TryParse(patience, out _))
-                    throw Failure.WrongCall($"--wait '{patience}' is not a valid duration. Example: 10m.");
-                var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), patience, cancel);
-                session.Say(answer, node, $"drained {node}{Left(answer.Value)}");
-                if (PinnedJobs.Warn(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.Note(warning);
-                if (patience is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but still has attempts after {patience}", []);
+                var (node, waitTimeout) = (NodeName.Validate(parsed.GetRequiredValue(name)), parsed.GetValue(wait));
+                if (waitTimeout is not null && !DurationText.TryParse(waitTimeout, out _))
+                    throw Failure.UsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
+                var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), waitTimeout, cancel);
+                session.PrintMessage(answer, node, $"drained {node}{DescribeRemaining(answer.Value)}");
+                if (PinnedJobs.GetDrainWarning(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.PrintNote(warning);
+                if (waitTimeout is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but still has attempts after {waitTimeout}", []);
             })
         { name, wait };
         reason.AddTo(verb);
@@ -47,13 +47,13 @@ internal static class NodeDrains
             async (parsed, session, cancel) =>
             {
                 var node = parsed.GetRequiredValue(name);
-                var answer = await session.Api.UndrainNodeAsync(NodeName.Checked(node), cancel);
-                session.Say(answer, node, answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}");
+                var answer = await session.Api.UndrainNodeAsync(NodeName.Validate(node), cancel);
+                session.PrintMessage(answer, node, answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}");
             })
         { name };
     }
 
-    private static string Left(NodeDrainedResponse answer) => answer switch
+    private static string DescribeRemaining(NodeDrainedResponse answer) => answer switch
     {
         { Empty: true } => "; no attempts remain",
         { Running: null } => "; the node is not responding",

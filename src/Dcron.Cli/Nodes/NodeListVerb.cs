@@ -12,16 +12,16 @@ internal static class NodeListVerb
     private const int MaxWarnings = 10;
 
     /// <summary>Lists with more nodes than this end with a hint about filters.</summary>
-    private const int Screenful = 100;
+    private const int LongListThreshold = 100;
 
     public static Verb Build(GlobalOptions options)
     {
-        var search = Text("--search", "TEXT", "Filter by words in the name, address, version or tags.");
+        var search = StringOption("--search", "TEXT", "Filter by words in the name, address, version or tags.");
         var tags = new Option<string[]>("--tag") { Description = "Filter by tag. Can be repeated.", HelpName = "NAME=VALUE" };
-        var role = Text("--role", "ROLE", "Filter by role: scheduler, executor or api.");
-        var status = Text("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
-        var groupBy = Text("--group-by", "TAG", "Show totals for each value of this tag.");
-        var watching = new Watching();
+        var role = StringOption("--role", "ROLE", "Filter by role: scheduler, executor or api.");
+        var status = StringOption("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
+        var groupBy = StringOption("--group-by", "TAG", "Show totals for each value of this tag.");
+        var watching = new WatchOption();
         return new Verb(
             "list",
             "Lists nodes with their address, status, roles, tags and attempt counts. Armed includes queued attempts.",
@@ -35,7 +35,7 @@ internal static class NodeListVerb
         { search, tags, role, status, groupBy, watching.Option };
     }
 
-    private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
+    private static Option<string?> StringOption(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
     private static async Task<bool> PrintAsync(Session session, NodeFilter filter, string? by, CancellationToken cancel)
     {
@@ -53,12 +53,12 @@ internal static class NodeListVerb
 
     private static void PrintNodes(Terminal terminal, List<NodeResponse> nodes)
     {
-        NodeCommands.GridOf(nodes).Print(terminal);
+        NodeCommands.CreateGrid(nodes).Print(terminal);
         var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
-        foreach (var node in warned.Take(MaxWarnings)) terminal.Note($"Warning: node {node.Name}: {node.Warning}.");
-        if (warned.Count > MaxWarnings) terminal.Note($"{warned.Count} nodes have warnings. Use --status warned --output json to see them all.");
-        if (nodes.Count <= Screenful) return;
-        terminal.Note($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by.");
+        foreach (var node in warned.Take(MaxWarnings)) terminal.PrintNote($"Warning: node {node.Name}: {node.Warning}.");
+        if (warned.Count > MaxWarnings) terminal.PrintNote($"{warned.Count} nodes have warnings. Use --status warned --output json to see them all.");
+        if (nodes.Count <= LongListThreshold) return;
+        terminal.PrintNote($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by.");
     }
 
     private static void PrintGroups(Terminal terminal, string by, List<NodeGroupResponse> groups)

@@ -11,6 +11,6 @@ internal static class NodeName
         new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node list'." }.Suggest(options, Suggestions.NodesAsync);
 
     /// <exception cref="Failure">The name is invalid. Sent unchecked, it could even address a different URL.</exception>
-    public static string Checked(string name) =>
-        name.Trim('.').Length > 0 ? name : throw Failure.WrongCall($"'{name}' is not a valid node name.");
+    public static string Validate(string name) =>
+        name.Trim('.').Length > 0 ? name : throw Failure.UsageError($"'{name}' is not a valid node name.");
 }

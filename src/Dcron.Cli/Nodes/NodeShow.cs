@@ -9,7 +9,7 @@ internal static class NodeShow
 {
     public static Verb Build(GlobalOptions options)
     {
-        var (name, watching) = (NodeName.Argument(options), new Watching());
+        var (name, watching) = (NodeName.Argument(options), new WatchOption());
         return new Verb(
             "show",
             "Shows a node and its running, queued and armed attempts.",
@@ -17,7 +17,7 @@ internal static class NodeShow
             options,
             (parsed, session, cancel) =>
             {
-                var node = NodeName.Checked(parsed.GetRequiredValue(name));
+                var node = NodeName.Validate(parsed.GetRequiredValue(name));
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, node, cancel), cancel);
             })
         { name, watching.Option };
@@ -38,8 +38,8 @@ internal static class NodeShow
         facts.Add("version", node.Version);
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.Text());
-        if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Line(drained.At, until: null, drained.By, drained.Reason));
-        var load = node.Running is { } running ? $"{running} running ({Slots(node, running)}), {node.Queued} queued, {node.Armed} armed" : "";
+        if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Describe(drained.At, until: null, drained.By, drained.Reason));
+        var load = node.Running is { } running ? $"{running} running ({DescribeSlots(node, running)}), {node.Queued} queued, {node.Armed} armed" : "";
         facts.Add("load", piped: "holds", load);
         facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
         facts.Add("warning", node.Warning);
@@ -52,10 +52,10 @@ internal static class NodeShow
         if (grid.Count == 0) return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
-        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count) terminal.Note($"Showing the first {grid.Count} of {total} attempts.");
+        if (node.Running + node.Queued + node.Armed is { } total && total > grid.Count) terminal.PrintNote($"Showing the first {grid.Count} of {total} attempts.");
     }
 
-    private static string Slots(NodeResponse node, int running) => node switch
+    private static string DescribeSlots(NodeResponse node, int running) => node switch
     {
         { MaxRequests: { } most, RunningRequests: > 0 and int requests } => NodeView.SlotUsage(running, node.MaxRunning, requests, most),
         { MaxRequests: { } most } => $"limit {node.MaxRunning} commands and {most} requests",

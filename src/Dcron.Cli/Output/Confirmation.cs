@@ -11,15 +11,15 @@ internal sealed class Confirmation
     /// <param name="question">For example, <c>Delete job a?</c></param>
     /// <param name="named">True if the arguments name every affected resource.</param>
     /// <exception cref="Failure">The user declined, or a required prompt is impossible without a terminal.</exception>
-    public void Get(ParseResult parsed, Terminal terminal, string question, bool named = true)
+    public void Confirm(ParseResult parsed, Terminal terminal, string question, bool named = true)
     {
         if (parsed.GetValue(Option)) return;
-        if (!terminal.CanAsk)
+        if (!terminal.CanPrompt)
         {
             if (named) return;
-            throw Failure.WrongCall($"{question} Cannot prompt without a terminal. Use --yes to confirm.");
+            throw Failure.UsageError($"{question} Cannot prompt without a terminal. Use --yes to confirm.");
         }
 
-        if (terminal.Ask($"{question} [y/N]")?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Failure.Refused("cancelled; no changes were made", []);
+        if (terminal.Prompt($"{question} [y/N]")?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Failure.Refused("cancelled; no changes were made", []);
     }
 }

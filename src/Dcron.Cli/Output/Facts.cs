@@ -10,7 +10,7 @@ internal sealed class Facts
     /// <param name="piped">The name to print when output is redirected. It keeps its released spelling, because scripts read it.</param>
     public void Add(string name, string piped, object? value)
     {
-        if (ValueText.Of(value) is { Length: > 0 } text) facts.Add((name, piped, text));
+        if (ValueText.Format(value) is { Length: > 0 } text) facts.Add((name, piped, text));
     }
 
     public void Print(Terminal terminal)
@@ -20,16 +20,16 @@ internal sealed class Facts
         foreach (var (name, value) in shown)
         {
             // Align the continuation lines of a multi-line value, such as a script, with its first line.
-            var heading = Tone.Paint(terminal, Tone.Heading, name) + new string(' ', width - name.Length);
-            foreach (var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(Legible))
+            var heading = AnsiStyle.Paint(terminal, AnsiStyle.Heading, name) + new string(' ', width - name.Length);
+            foreach (var line in value.ReplaceLineEndings("\n").TrimEnd('\n').Split('\n').Select(ReplaceControlCharacters))
             {
-                terminal.Out.WriteLine(heading + Tone.Paint(terminal, Tone.Of(line), line));
+                terminal.Out.WriteLine(heading + AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(line), line));
                 heading = new string(' ', width);
             }
         }
     }
 
-    private static string Legible(string line)
+    private static string ReplaceControlCharacters(string line)
     {
         if (!line.Any(char.IsControl)) return line;
         return new string([.. line.Select(c => char.IsControl(c) ? ' ' : c)]);

@@ -6,7 +6,7 @@ internal sealed class Grid(params string[] headings)
     private const string Gap = "  ";
 
     // A narrower column would be harder to read than the terminal's own line wrapping.
-    private const int NarrowestFold = 20;
+    private const int MinWrapWidth = 20;
 
     // Scripts read the piped headings, so those keep their released spelling.
     private static readonly Dictionary<string, string> TerminalHeadings = new(StringComparer.Ordinal)
@@ -30,7 +30,7 @@ internal sealed class Grid(params string[] headings)
     /// <summary>The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.</summary>
     public bool EndsWithReason { get; init; }
 
-    public void Add(params object?[] cells) => rows.Add([.. cells.Select(cell => Clean(ValueText.Of(cell)))]);
+    public void Add(params object?[] cells) => rows.Add([.. cells.Select(cell => ReplaceControlCharacters(ValueText.Format(cell)))]);
 
     public void Print(Terminal terminal)
     {
@@ -38,13 +38,13 @@ internal sealed class Grid(params string[] headings)
         var cells = terminal.OutIsTerminal && EndsWithReason ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.Display(row[^1])]) : rows;
         var widths = Array.ConvertAll(shown, heading => heading.Length);
         foreach (var row in cells)
-            for (var column = 0; column < widths.Length; column++) widths[column] = Math.Max(widths[column], TextWidth.Of(row[column]));
+            for (var column = 0; column < widths.Length; column++) widths[column] = Math.Max(widths[column], TextWidth.Measure(row[column]));
         if (terminal.OutIsTerminal) PrintTable(terminal, shown, cells, widths);
         else PrintColumns(terminal.Out, widths);
     }
 
     /// <summary>Prevents untrusted text from moving the terminal's cursor.</summary>
-    private static string Clean(string text)
+    private static string ReplaceControlCharacters(string text)
     {
         if (!text.Any(char.IsControl)) return text;
         return new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);
@@ -54,14 +54,14 @@ internal sealed class Grid(params string[] headings)
     {
         var before = widths[..^1].Sum(width => width + Gap.Length);
         var room = terminal.Size().Width - before;
-        var fold = room >= NarrowestFold && room < widths[^1] ? room : int.MaxValue;
-        var painted = shown.Select((heading, column) => Tone.Paint(terminal, Tone.Heading, heading) + Pad(heading, column, widths));
+        var fold = room >= MinWrapWidth && room < widths[^1] ? room : int.MaxValue;
+        var painted = shown.Select((heading, column) => AnsiStyle.Paint(terminal, AnsiStyle.Heading, heading) + GetPadding(heading, column, widths));
         terminal.Out.WriteLine(string.Join(Gap, painted).TrimEnd());
         foreach (var row in body)
         {
-            var last = Fold(row[^1], fold);
+            var last = Wrap(row[^1], fold);
             var cells = row[..^1].Append(last[0]);
-            terminal.Out.WriteLine(string.Join(Gap, cells.Select((cell, column) => Tone.Paint(terminal, Tone.Of(cell), cell) + Pad(cell, column, widths))).TrimEnd());
+            terminal.Out.WriteLine(string.Join(Gap, cells.Select((cell, column) => AnsiStyle.Paint(terminal, AnsiStyle.ForStatus(cell), cell) + GetPadding(cell, column, widths))).TrimEnd());
             foreach (var more in last.Skip(1)) terminal.Out.WriteLine(new string(' ', before) + more);
         }
     }
@@ -73,18 +73,18 @@ internal sealed class Grid(params string[] headings)
     }
 
     private static void PrintLine(TextWriter output, int[] widths, string[] cells) =>
-        output.WriteLine(string.Join(Gap, cells.Select((cell, column) => cell + Pad(cell, column, widths))).TrimEnd());
+        output.WriteLine(string.Join(Gap, cells.Select((cell, column) => cell + GetPadding(cell, column, widths))).TrimEnd());
 
-    private static string Pad(string cell, int column, int[] widths) => new(' ', Math.Max(0, widths[column] - TextWidth.Of(cell)));
+    private static string GetPadding(string cell, int column, int[] widths) => new(' ', Math.Max(0, widths[column] - TextWidth.Measure(cell)));
 
     /// <summary>Wraps text to the given width, at word boundaries where possible.</summary>
-    private static List<string> Fold(string text, int width)
+    private static List<string> Wrap(string text, int width)
     {
         var lines = new List<string>();
-        while (TextWidth.Of(text) > width)
+        while (TextWidth.Measure(text) > width)
         {
             var end = Math.Min(width, text.Length);
-            while (TextWidth.Of(text[..end]) > width) end--;
+            while (TextWidth.Measure(text[..end]) > width) end--;
             var blank = text.LastIndexOf(' ', end);
             if (blank > 0) end = blank;
             else if (char.IsHighSurrogate(text[end - 1])) end--;

@@ -11,7 +11,7 @@ internal static class InputFile
     /// <summary>The maximum size of a file that is read into memory.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;
 
-    public static string NameOf(string file) => file == StandardInput ? "standard input" : file;
+    public static string DisplayName(string file) => file == StandardInput ? "standard input" : file;
 
     /// <param name="name">The name to use in errors. Defaults to the path.</param>
     /// <exception cref="Failure">The file cannot be opened.</exception>
@@ -23,12 +23,12 @@ internal static class InputFile
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {
-            throw Failure.WrongCall($"{name ?? NameOf(file)} does not exist.");
+            throw Failure.UsageError($"{name ?? DisplayName(file)} does not exist.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException or NotSupportedException)
         {
             var reason = name is null ? e.Message : "check its path and its permissions";
-            throw Unreadable(name ?? NameOf(file), Directory.Exists(file) ? "it is a directory" : reason);
+            throw ReadFailure(name ?? DisplayName(file), Directory.Exists(file) ? "it is a directory" : reason);
         }
     }
 
@@ -36,7 +36,7 @@ internal static class InputFile
     public static string ReadText(string file, Terminal terminal, string? name = null)
     {
         using var stream = Open(file, terminal, name);
-        return ReadText(stream, name ?? NameOf(file));
+        return ReadText(stream, name ?? DisplayName(file));
     }
 
     /// <param name="name">The name to use in errors.</param>
@@ -49,13 +49,13 @@ internal static class InputFile
     public static string ReadCredential(string file, string name, Terminal terminal) =>
         ReadText(file, terminal, name).TrimEnd('\r', '\n') is var text && !string.IsNullOrWhiteSpace(text)
             ? text
-            : throw Failure.WrongCall($"{name} is empty.");
+            : throw Failure.UsageError($"{name} is empty.");
 
     /// <exception cref="Failure">The file cannot be read or is too large.</exception>
     public static byte[] ReadBytes(string file, Terminal terminal)
     {
         using var stream = Open(file, terminal);
-        return ReadBytes(stream, NameOf(file));
+        return ReadBytes(stream, DisplayName(file));
     }
 
     /// <exception cref="Failure"><see cref="FileText"/> cannot decode the content.</exception>
@@ -67,7 +67,7 @@ internal static class InputFile
         }
         catch (UnreadableTextException e)
         {
-            throw Failure.WrongCall($"{name} {e.Message}.");
+            throw Failure.UsageError($"{name} {e.Message}.");
         }
     }
 
@@ -80,16 +80,16 @@ internal static class InputFile
             for (int read; (read = stream.Read(buffer)) > 0;)
             {
                 bytes.Write(buffer, 0, read);
-                if (bytes.Length > MaxBytes) throw Failure.WrongCall($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
+                if (bytes.Length > MaxBytes) throw Failure.UsageError($"{name} is larger than {MaxBytes / 1024 / 1024} MiB; split it.");
             }
 
             return bytes.ToArray();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw Unreadable(name, e.Message);
+            throw ReadFailure(name, e.Message);
         }
     }
 
-    private static Failure Unreadable(string name, string reason) => Failure.WrongCall($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
+    private static Failure ReadFailure(string name, string reason) => Failure.UsageError($"{name} cannot be read: {reason.ReplaceLineEndings(" ").TrimEnd('.')}.");
 }

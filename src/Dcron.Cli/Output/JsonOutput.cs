@@ -9,13 +9,13 @@ internal static class JsonOutput
 {
     public static void Print(Terminal terminal, JsonElement value)
     {
-        using var buffer = Written(value.WriteTo);
+        using var buffer = WriteToBuffer(value.WriteTo);
         terminal.Out.WriteLine(Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length));
     }
 
-    public static JsonElement Element(Action<Utf8JsonWriter> write)
+    public static JsonElement BuildElement(Action<Utf8JsonWriter> write)
     {
-        using var buffer = Written(write);
+        using var buffer = WriteToBuffer(write);
         return JsonElement.Parse(buffer.GetBuffer().AsSpan(0, (int)buffer.Length));
     }
 
@@ -33,7 +33,7 @@ internal static class JsonOutput
         terminal.Out.WriteLine(separator == "[" ? "[]" : "]");
     }
 
-    private static MemoryStream Written(Action<Utf8JsonWriter> write)
+    private static MemoryStream WriteToBuffer(Action<Utf8JsonWriter> write)
     {
         var buffer = new MemoryStream();
         using (var writer = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) write(writer);

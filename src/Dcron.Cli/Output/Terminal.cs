@@ -16,16 +16,16 @@ internal sealed record Terminal(
     TimeProvider Clock) : IDisposable
 {
     /// <summary>True if the session is interactive.</summary>
-    public bool CanAsk { get; init; }
+    public bool CanPrompt { get; init; }
 
     /// <summary>True if the terminal supports colours and the user has not disabled them.</summary>
     public bool HasColours { get; init; }
 
     /// <summary>The process ends when the command does. False in tests.</summary>
-    public bool IsOfProcess { get; private init; }
+    public bool IsRealProcess { get; private init; }
 
     /// <summary>The OS user name, or null if the environment does not provide it.</summary>
-    public string? Account => Variable("USER") ?? Variable("USERNAME");
+    public string? UserName => Variable("USER") ?? Variable("USERNAME");
 
     /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
     public Func<string> HostName { get; init; } = () => Dns.GetHostName();
@@ -33,7 +33,7 @@ internal sealed record Terminal(
     /// <summary>The size in columns and lines. It is queried each time, because the window can be resized.</summary>
     public Func<(int Width, int Height)> Size { get; init; } = () => (100, 30);
 
-    public static Terminal OfProcess()
+    public static Terminal ForCurrentProcess()
     {
         // The console's code page lacks most characters. UTF-16 output bypasses it without changing it for later programs.
         if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected) Console.OutputEncoding = Encoding.Unicode;
@@ -50,15 +50,15 @@ internal sealed record Terminal(
             Environment.GetEnvironmentVariable,
             TimeProvider.System)
         {
-            IsOfProcess = true,
-            CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected,
-            HasColours = !Console.IsOutputRedirected && ShowsColours(),
+            IsRealProcess = true,
+            CanPrompt = !Console.IsInputRedirected && !Console.IsErrorRedirected,
+            HasColours = !Console.IsOutputRedirected && SupportsColours(),
             Size = () => (Console.WindowWidth, Console.WindowHeight),
         };
     }
 
     /// <summary>Prompts for a line. Returns null at the end of input.</summary>
-    public string? Ask(string question)
+    public string? Prompt(string question)
     {
         Out.Flush();
         Error.Write(question + " ");
@@ -68,9 +68,9 @@ internal sealed record Terminal(
     }
 
     /// <summary>Prints an informational line on standard error, so that it does not mix with the output that scripts read.</summary>
-    public void Note(string line) => Error.WriteLine(line);
+    public void PrintNote(string line) => Error.WriteLine(line);
 
-    private static bool ShowsColours()
+    private static bool SupportsColours()
     {
         if (Environment.GetEnvironmentVariable("NO_COLOR") is { Length: > 0 } || Environment.GetEnvironmentVariable("TERM") == "dumb") return false;
         // Reading this capability also enables ANSI mode on older Windows consoles.
@@ -78,7 +78,7 @@ internal sealed record Terminal(
     }
 
     /// <summary>True if a write failed because the reader closed the pipe, as <c>head</c> does.</summary>
-    public static bool IsReaderGone(Exception e) => e is IOException { HResult: BrokenPipe };
+    public static bool IsBrokenPipe(Exception e) => e is IOException { HResult: BrokenPipe };
 
     // The console stream ignores a broken pipe, so a tail command would never end: write to pipes directly. Files still need the console stream, which alone maintains the file offset shared with other programs.
     private static Stream OpenOutput()
@@ -101,7 +101,7 @@ internal sealed record Terminal(
         {
             Out.Flush();
         }
-        catch (IOException e) when (IsReaderGone(e))
+        catch (IOException e) when (IsBrokenPipe(e))
         {
             // The reader has closed the pipe.
         }

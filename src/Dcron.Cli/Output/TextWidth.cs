@@ -6,9 +6,9 @@ namespace Dcron.Cli.Output;
 /// <summary>Measures text in terminal columns, including wide and zero-width characters.</summary>
 internal static class TextWidth
 {
-    public static int Of(string text) => Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(Of);
+    public static int Measure(string text) => Ascii.IsValid(text) ? text.Length : text.EnumerateRunes().Sum(MeasureRune);
 
-    private static int Of(Rune rune)
+    private static int MeasureRune(Rune rune)
     {
         var isZeroWidth = Rune.GetUnicodeCategory(rune) is UnicodeCategory.NonSpacingMark or UnicodeCategory.EnclosingMark or UnicodeCategory.Format;
         if (isZeroWidth) return 0;

@@ -7,18 +7,18 @@ namespace Dcron.Cli.Output;
 /// <summary>Converts time arguments to RFC 3339 for the server. Accepts RFC 3339, a local date with an optional time, or a duration. The interpretation of a local time is printed, because the argument does not show it.</summary>
 internal static class TimeText
 {
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(3660);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(3660);
 
-    private static readonly string[] Local = ["yyyy-MM-dd", "yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss"];
+    private static readonly string[] LocalFormats = ["yyyy-MM-dd", "yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss"];
 
     /// <returns>Null if the option was not given.</returns>
     /// <exception cref="Failure">The value is not a valid time.</exception>
-    public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+    public static string? ReadOption(ParseResult parsed, Option<string?> option, Terminal terminal) =>
         Read(parsed.GetResult(option)?.IdentifierToken?.Value ?? option.Name, parsed.GetValue(option), terminal);
 
-    /// <inheritdoc cref="Of"/>
-    public static DateTimeOffset? InstantOf(ParseResult parsed, Option<string?> option, Terminal terminal) =>
-        Of(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
+    /// <inheritdoc cref="ReadOption"/>
+    public static DateTimeOffset? ReadInstant(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+        ReadOption(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
 
     /// <param name="option">The option's name for messages, such as <c>--from</c>.</param>
     /// <param name="ahead">If true, a duration means a future time rather than a past one.</param>
@@ -30,20 +30,20 @@ internal static class TimeText
         if (Instants.TryParse(text, out var at)) return text.Replace(' ', 'T');
         if (DurationText.TryParse(text, out var span))
         {
-            if (span > Longest) throw Failure.WrongCall($"{option} '{text}' is longer than ten years.");
+            if (span > MaxDuration) throw Failure.UsageError($"{option} '{text}' is longer than ten years.");
             return Instants.ExactText(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
         }
 
-        if (!DateTime.TryParseExact(text, Local, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
+        if (!DateTime.TryParseExact(text, LocalFormats, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
         {
             var meaning = ahead ? "from now" : "ago";
-            throw Failure.WrongCall(
+            throw Failure.UsageError(
                 $"{option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
         }
 
         var zone = terminal.Clock.LocalTimeZone;
         at = new DateTimeOffset(local, zone.GetUtcOffset(local));
-        terminal.Note($"{option} {text} is {Instants.Text(at)}, interpreted in the local time zone ({zone.Id}).");
+        terminal.PrintNote($"{option} {text} is {Instants.Text(at)}, interpreted in the local time zone ({zone.Id}).");
         return Instants.ExactText(at);
     }
 }

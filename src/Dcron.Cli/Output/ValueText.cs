@@ -12,8 +12,8 @@ internal static class ValueText
     public static string Text(this IReadOnlyDictionary<string, string> pairs) => string.Join(' ', pairs.Select(pair => $"{pair.Key}={pair.Value}"));
 
     /// <summary>Formats a string, number or time. Null becomes an empty string.</summary>
-    public static string Of(object? value) => value is DateTimeOffset at ? at.Text() : value?.ToString() ?? "";
+    public static string Format(object? value) => value is DateTimeOffset at ? at.Text() : value?.ToString() ?? "";
 
     /// <summary>Formats the <c>change</c> field of a PUT response.</summary>
-    public static string Change(string? change) => change is "none" ? "unchanged" : change ?? "";
+    public static string FormatChange(string? change) => change is "none" ? "unchanged" : change ?? "";
 }

@@ -9,31 +9,31 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
     private readonly List<string> history = [];
     private string text = "";
     private int cursor;
-    private int place;
+    private int historyIndex;
 
     /// <summary>Reads a line. Returns null if the user exits with Ctrl+D.</summary>
     public string? Read()
     {
-        (text, cursor, place) = ("", 0, history.Count);
+        (text, cursor, historyIndex) = ("", 0, history.Count);
         while (true)
         {
             Draw();
             var key = keys.Read();
             var control = key.Modifiers.HasFlag(ConsoleModifiers.Control);
-            if (key.Key == ConsoleKey.Enter) return Take();
+            if (key.Key == ConsoleKey.Enter) return AcceptLine();
             if (control && key.Key == ConsoleKey.D && text.Length == 0)
             {
                 terminal.Out.WriteLine();
                 return null;
             }
 
-            if (control) Command(key.Key);
+            if (control) HandleControlKey(key.Key);
             else if (key.Key == ConsoleKey.Tab) Complete();
-            else if (!Move(key.Key) && !char.IsControl(key.KeyChar)) Insert(key.KeyChar.ToString());
+            else if (!TryHandleEditingKey(key.Key) && !char.IsControl(key.KeyChar)) Insert(key.KeyChar.ToString());
         }
     }
 
-    private string Take()
+    private string AcceptLine()
     {
         (cursor, var line) = (text.Length, text.Trim());
         Draw();
@@ -42,7 +42,7 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
         return line;
     }
 
-    private bool Move(ConsoleKey key)
+    private bool TryHandleEditingKey(ConsoleKey key)
     {
         switch (key)
         {
@@ -50,15 +50,15 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
             case ConsoleKey.RightArrow: cursor = Math.Min(text.Length, cursor + 1); return true;
             case ConsoleKey.Home: cursor = 0; return true;
             case ConsoleKey.End: cursor = text.Length; return true;
-            case ConsoleKey.UpArrow: Recall(place - 1); return true;
-            case ConsoleKey.DownArrow: Recall(place + 1); return true;
+            case ConsoleKey.UpArrow: RecallHistory(historyIndex - 1); return true;
+            case ConsoleKey.DownArrow: RecallHistory(historyIndex + 1); return true;
             case ConsoleKey.Backspace: Cut(Math.Max(0, cursor - 1), cursor); return true;
             case ConsoleKey.Delete: Cut(cursor, Math.Min(text.Length, cursor + 1)); return true;
             default: return false;
         }
     }
 
-    private void Command(ConsoleKey key)
+    private void HandleControlKey(ConsoleKey key)
     {
         switch (key)
         {
@@ -70,15 +70,15 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
             case ConsoleKey.L: terminal.Out.Write("\u001b[H\u001b[2J"); break;
             case ConsoleKey.C:
                 terminal.Out.WriteLine("^C");
-                (text, cursor, place) = ("", 0, history.Count);
+                (text, cursor, historyIndex) = ("", 0, history.Count);
                 break;
         }
     }
 
-    private void Recall(int wanted)
+    private void RecallHistory(int wanted)
     {
         if (wanted < 0 || wanted > history.Count) return;
-        place = wanted;
+        historyIndex = wanted;
         text = wanted == history.Count ? "" : history[wanted];
         cursor = text.Length;
     }
@@ -93,7 +93,7 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
         var found = complete(text[..cursor]).Where(each => each.StartsWith(word, StringComparison.Ordinal)).Distinct().Order(StringComparer.Ordinal).ToList();
         if (found.Count == 0) return;
         var common = found[0];
-        foreach (var other in found) common = common[..Shared(common, other)];
+        foreach (var other in found) common = common[..CommonPrefixLength(common, other)];
         if (found.Count == 1) common += " ";
         if (common.Length > word.Length)
         {
@@ -105,7 +105,7 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
         terminal.Out.WriteLine(string.Join("  ", found));
     }
 
-    private static int Shared(string one, string other)
+    private static int CommonPrefixLength(string one, string other)
     {
         var length = 0;
         while (length < Math.Min(one.Length, other.Length) && one[length] == other[length]) length++;

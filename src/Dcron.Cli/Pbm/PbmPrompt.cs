@@ -7,9 +7,9 @@ namespace Dcron.Cli.Pbm;
 /// <summary>The interactive shell. A failed command does not end it.</summary>
 internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard keys)
 {
-    private static readonly TimeSpan BetweenKeys = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan KeyPollInterval = TimeSpan.FromMilliseconds(50);
 
-    private readonly OpsLines ops = new(api);
+    private readonly OpsCommandClient ops = new(api);
 
     public async Task RunAsync(CancellationToken cancel)
     {
@@ -35,7 +35,7 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         var running = ops.RunAsync(line, terminal.Out, stop.Token);
-        while (await Task.WhenAny(running, Task.Delay(BetweenKeys, terminal.Clock, cancel)) != running)
+        while (await Task.WhenAny(running, Task.Delay(KeyPollInterval, terminal.Clock, cancel)) != running)
         {
             if (keys.HasKey && keys.Read() is { Key: ConsoleKey.C, Modifiers: ConsoleModifiers.Control }) await stop.CancelAsync();
         }

@@ -22,12 +22,12 @@ internal static class PbmVerb
             options,
             async (parsed, session, cancel) =>
             {
-                var given = WordsOf(parsed, options);
+                var given = GetCommandWords(parsed, options);
                 var host = given.Count > 0 && given[0].Contains(':') ? given[0] : null;
                 using var named = host is null ? null : options.Open(parsed, [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]);
                 var (at, command) = (named ?? session, host is null ? given : given[1..]);
-                if (command.Count > 0) await new OpsLines(at.Api).RunAsync(string.Join(' ', command.Select(Quoted)), at.Terminal.Out, cancel);
-                else if (at.Terminal is { CanAsk: true, OutIsTerminal: true }) await PromptAsync(at, cancel);
+                if (command.Count > 0) await new OpsCommandClient(at.Api).RunAsync(string.Join(' ', command.Select(QuoteIfNeeded)), at.Terminal.Out, cancel);
+                else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true }) await PromptAsync(at, cancel);
                 else await RunLinesAsync(at, cancel);
             })
         { words };
@@ -37,14 +37,14 @@ internal static class PbmVerb
     }
 
     // Returns the arguments in order, including unknown options but not the global ones.
-    private static List<string> WordsOf(ParseResult parsed, GlobalOptions options)
+    private static List<string> GetCommandWords(ParseResult parsed, GlobalOptions options)
     {
         Option[] own = [options.Endpoint, options.Context, options.Output, options.Timeout];
         var taken = own.SelectMany(option => parsed.GetResult(option)?.Tokens ?? []).ToHashSet(ReferenceEqualityComparer.Instance);
         return [.. parsed.Tokens.SkipWhile(token => token.Type != TokenType.Command).Where(token => token.Type == TokenType.Argument && !taken.Contains(token)).Select(token => token.Value)];
     }
 
-    private static string Quoted(string word)
+    private static string QuoteIfNeeded(string word)
     {
         var isPlain = word.Length > 0 && word.All(c => char.IsLetterOrDigit(c) || c is '-' or '_' or '.' or ':' or '/' or '@' or '=' or ',');
         if (isPlain) return word;
@@ -61,7 +61,7 @@ internal static class PbmVerb
     // Runs standard input as a script, and stops at the first failed line.
     private static async Task RunLinesAsync(Session session, CancellationToken cancel)
     {
-        var ops = new OpsLines(session.Api);
+        var ops = new OpsCommandClient(session.Api);
         foreach (var line in InputFile.ReadText("-", session.Terminal).Split('\n').Select(line => line.Trim()).Where(line => line.Length > 0 && !line.StartsWith('#')))
             await ops.RunAsync(line, session.Terminal.Out, cancel);
     }

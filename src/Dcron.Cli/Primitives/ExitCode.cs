@@ -9,13 +9,13 @@ internal static class ExitCode
     public const int Refused = 1;
 
     /// <summary>The arguments or an input file are invalid. No further request was sent.</summary>
-    public const int WrongCall = 2;
+    public const int UsageError = 2;
 
     /// <summary>The server is unreachable, timed out or has no active scheduler.</summary>
     public const int Unreachable = 3;
 
     /// <summary>A bug in this program.</summary>
-    public const int Fault = 70;
+    public const int InternalError = 70;
 
     /// <summary>Interrupted by Ctrl+C. The number follows the shell convention.</summary>
     public const int Interrupted = 130;
@@ -36,12 +36,12 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
 
     public static Failure Refused(string message, IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.Refused, message, details);
 
-    public static Failure WrongCall(string message, params IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.WrongCall, message, details);
+    public static Failure UsageError(string message, params IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.UsageError, message, details);
 
     public static Failure Unreachable(string message) => new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
 
     /// <summary>Converts an API client error, adding advice for CLI users.</summary>
-    public static Failure Of(DcronApiException e) => e.Error switch
+    public static Failure FromApiException(DcronApiException e) => e.Error switch
     {
         ApiError.ConnectionFailed => Unreachable(e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
             + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."),

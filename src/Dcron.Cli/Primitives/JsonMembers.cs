@@ -7,12 +7,12 @@ internal static class JsonMembers
 {
     /// <summary>Returns the member, or null if it is absent or JSON null.</summary>
     /// <param name="property">The <c>nameof</c> of its property in the contract.</param>
-    public static JsonElement? Raw(this JsonElement element, string property) =>
-        element.ValueKind == JsonValueKind.Object && element.TryGetProperty(NameOf(property), out var member) && member.ValueKind != JsonValueKind.Null
+    public static JsonElement? FindMember(this JsonElement element, string property) =>
+        element.ValueKind == JsonValueKind.Object && element.TryGetProperty(ToJsonName(property), out var member) && member.ValueKind != JsonValueKind.Null
             ? member
             : null;
 
-    public static string NameOf(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);
+    public static string ToJsonName(string property) => JsonNamingPolicy.CamelCase.ConvertName(property);
 
     /// <summary>Null if the element is not a string, or is invalid Unicode, which is detected only on access.</summary>
     public static string? AsText(this JsonElement element)

@@ -19,7 +19,7 @@ internal static class QueueVerb
             async (parsed, session, cancel) =>
             {
                 var wanted = parsed.GetValue(limit);
-                if (wanted is < 1 or > 1000) throw Failure.WrongCall($"--limit must be from 1 to 1000, not {wanted}.");
+                if (wanted is < 1 or > 1000) throw Failure.UsageError($"--limit must be from 1 to 1000, not {wanted}.");
                 var answer = await session.Api.GetQueueAsync(wanted, cancel);
                 session.Print(answer, queue => queue.Items.Select(one => one.ExecutionId), queue => Print(session.Terminal, queue));
             })

@@ -28,17 +28,17 @@ internal static class StatusVerb
     private static async Task<Report> ReadAsync(Session session, CancellationToken cancel)
     {
         var (api, findings) = (session.Api, (await ServerFindings.ReadAsync(session, cancel)).Rows);
-        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable]) throw Failure.Unreachable(unreachable.What);
+        if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable]) throw Failure.Unreachable(unreachable.Cause);
         if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail })) return new(api.Connection.Endpoint, findings, null, null);
 
-        var cluster = (await TryAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
-        var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
-        var queue = await TryAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
+        var cluster = (await TryReadAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
+        var firing = (await TryReadAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
+        var queue = await TryReadAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
         return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }
 
     // Reports a failed request as a warning, so that the findings so far are still shown.
-    private static async Task<T?> TryAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
+    private static async Task<T?> TryReadAsync<T>(string check, Func<Task<T>> read, List<CheckRow> findings)
     {
         try
         {
@@ -47,7 +47,7 @@ internal static class StatusVerb
         catch (Failure failure)
         {
             // A release without alerts or a queue answers 404.
-            if (failure.Status != 404) findings.Add(CheckRow.Of(check, "no-response", "warning", failure.Message));
+            if (failure.Status != 404) findings.Add(CheckRow.Create(check, "no-response", "warning", failure.Message));
             return default;
         }
     }

@@ -18,7 +18,7 @@ internal static class VersionVerb
             async (parsed, session, cancel) =>
             {
                 var client = typeof(VersionVerb).Assembly.GetName().Version!.ToString(fieldCount: 3);
-                var servers = parsed.GetValue(clientOnly) ? [] : await ServerVersionsAsync(session, cancel);
+                var servers = parsed.GetValue(clientOnly) ? [] : await GetServerVersionsAsync(session, cancel);
                 session.Print(
                     json =>
                     {
@@ -41,16 +41,16 @@ internal static class VersionVerb
         { clientOnly };
     }
 
-    private static async Task<List<string>> ServerVersionsAsync(Session session, CancellationToken cancel)
+    private static async Task<List<string>> GetServerVersionsAsync(Session session, CancellationToken cancel)
     {
         try
         {
             var nodes = await session.Api.ListNodesAsync(cancel: cancel);
             return [.. nodes.Select(node => node.Value.Version ?? "").Where(version => version.Length > 0).Distinct().Order(StringComparer.Ordinal)];
         }
-        catch (Failure failure) when (failure.ExitCode != ExitCode.WrongCall)
+        catch (Failure failure) when (failure.ExitCode != ExitCode.UsageError)
         {
-            session.Terminal.Note($"Server version unavailable: {failure.Message}");
+            session.Terminal.PrintNote($"Server version unavailable: {failure.Message}");
             return [];
         }
     }

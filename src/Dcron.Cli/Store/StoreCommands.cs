@@ -11,13 +11,13 @@ namespace Dcron.Cli.Store;
 internal static class StoreCommands
 {
     // Exit codes of dcrond.
-    private const int WrongCall = 64, WrongSettings = 78;
+    private const int DcrondUsageError = 64, DcrondConfigError = 78;
 
-    public static Command Build(GlobalOptions options) => Noun.Of("store", "Manages the store of a stopped local node.", Copy(options));
+    public static Command Build(GlobalOptions options) => Noun.Create("store", "Manages the store of a stopped local node.", Copy(options));
 
     private static Verb Copy(GlobalOptions options)
     {
-        var folder = new Option<string>("--data-dir") { Description = "The node's data directory, which contains its node.conf.", HelpName = "DIR" };
+        var dataDir = new Option<string>("--data-dir") { Description = "The node's data directory, which contains its node.conf.", HelpName = "DIR" };
         var files = new Option<string[]>("--config") { Description = "Configuration file, as for dcrond. Can be repeated.", HelpName = "FILE" };
         var settings = new Option<string[]>("--set") { Description = "Override a setting, as for dcrond. Can be repeated.", HelpName = "path=value" };
         var program = new Option<string>("--dcrond") { Description = "Path to dcrond, if it is not next to dcron or in PATH.", HelpName = "FILE" };
@@ -28,22 +28,22 @@ internal static class StoreCommands
             options,
             (parsed, session, cancel) =>
             {
-                var call = new ProcessStartInfo(parsed.GetValue(program) ?? Find(), ["store", "copy"]);
-                Pass(folder, [parsed.GetValue(folder)]);
-                Pass(files, parsed.GetValue(files));
-                Pass(settings, parsed.GetValue(settings));
+                var call = new ProcessStartInfo(parsed.GetValue(program) ?? FindDcrond(), ["store", "copy"]);
+                ForwardOption(dataDir, [parsed.GetValue(dataDir)]);
+                ForwardOption(files, parsed.GetValue(files));
+                ForwardOption(settings, parsed.GetValue(settings));
                 return RunAsync(call, session.Terminal, cancel);
 
-                void Pass(Option option, string?[]? values)
+                void ForwardOption(Option option, string?[]? values)
                 {
                     foreach (var value in values?.OfType<string>() ?? []) call.ArgumentList.Add($"{option.Name}={value}");
                 }
             })
-        { folder, files, settings, program };
+        { dataDir, files, settings, program };
     }
 
     // Search this directory, then the sibling directory of the published layout, then PATH.
-    private static string Find()
+    private static string FindDcrond()
     {
         var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";
         string[] near = [Path.Combine(AppContext.BaseDirectory, name), Path.Combine(AppContext.BaseDirectory, "..", "dcrond", name)];
@@ -56,7 +56,7 @@ internal static class StoreCommands
         using var dcrond = Start(call);
         // A copy is safe to kill at any point, and must not continue unattended.
         await using var interrupted = cancel.Register(() => dcrond.Kill(entireProcessTree: true));
-        var complaint = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
+        var errorOutput = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
         while (await dcrond.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
         {
             terminal.Out.WriteLine(line);
@@ -65,10 +65,10 @@ internal static class StoreCommands
 
         await dcrond.WaitForExitAsync(CancellationToken.None);
         if (dcrond.ExitCode == 0) return;
-        var lines = (await complaint).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var lines = (await errorOutput).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal) ?? "The copy was interrupted. No data was lost; run it again.";
         var code = cancel.IsCancellationRequested ? ExitCode.Interrupted
-            : dcrond.ExitCode is WrongCall or WrongSettings ? ExitCode.WrongCall : ExitCode.Refused;
+            : dcrond.ExitCode is DcrondUsageError or DcrondConfigError ? ExitCode.UsageError : ExitCode.Refused;
         throw new Failure(code, first, [.. lines.Skip(1)]);
     }
 
@@ -80,7 +80,7 @@ internal static class StoreCommands
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException)
         {
-            throw Failure.WrongCall($"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond.");
+            throw Failure.UsageError($"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond.");
         }
     }
 }

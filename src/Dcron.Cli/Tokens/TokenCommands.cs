@@ -10,7 +10,7 @@ namespace Dcron.Cli.Tokens;
 internal static class TokenCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("token", "Creates, lists and revokes API tokens.", TokenCreate.Build(options), List(options), Revoke(options));
+        Noun.Create("token", "Creates, lists and revokes API tokens.", TokenCreate.Build(options), List(options), Revoke(options));
 
     public static Verb WhoAmI(GlobalOptions options) => new(
         "whoami",
@@ -25,12 +25,12 @@ internal static class TokenCommands
                 facts.Add("Name", $"{caller.Name} ({caller.Kind})");
                 facts.Add("Role", caller.Role);
                 facts.Add("Jobs", caller.Labels.Text() is { Length: > 0 } labels ? labels : "all");
-                facts.Add("Expires", When(caller.ExpiresAt));
+                facts.Add("Expires", FormatTime(caller.ExpiresAt));
                 facts.Print(session.Terminal);
             });
         });
 
-    private static string When(DateTimeOffset? time) => time is { } at ? Instants.Text(at) : "never";
+    private static string FormatTime(DateTimeOffset? time) => time is { } at ? Instants.Text(at) : "never";
 
     private static Verb List(GlobalOptions options)
     {
@@ -58,8 +58,8 @@ internal static class TokenCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var named = NameOf(parsed.GetRequiredValue(name));
-                consent.Get(parsed, session.Terminal, $"Revoke token {named}?");
+                var named = ToNameOrId(parsed.GetRequiredValue(name));
+                consent.Confirm(parsed, session.Terminal, $"Revoke token {named}?");
                 var answer = await session.Api.RevokeTokenAsync(named, cancel);
                 var revoked = answer.Value.Revoked;
                 session.Print(answer.Json, revoked.Select(token => token.Id), () =>
@@ -67,18 +67,18 @@ internal static class TokenCommands
                     foreach (var token in revoked) session.Terminal.Out.WriteLine($"revoked {token.Name} ({token.Kind} {token.Id})");
                 });
                 if (string.Join(", ", answer.Value.Unreached) is { Length: > 0 } nodes)
-                    session.Terminal.Note($"Warning: not confirmed by {nodes}. The token may allow read access there for up to 10 more minutes.");
+                    session.Terminal.PrintNote($"Warning: not confirmed by {nodes}. The token may allow read access there for up to 10 more minutes.");
             })
         { name, consent.Option };
     }
 
     // Reduce a full token to its ID, so that the secret never appears in a URL.
-    private static string NameOf(string given)
+    private static string ToNameOrId(string given)
     {
         if (Token.TryParse(given, out var whole, out _)) return whole.Id;
         return given.Length is > 0 and <= 64 && char.IsAsciiLetterOrDigit(given[0])
             ? given
-            : throw Failure.WrongCall("Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens.");
+            : throw Failure.UsageError("Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens.");
     }
 
     private static void Print(Terminal terminal, List<TokenResponse> tokens)
@@ -88,10 +88,10 @@ internal static class TokenCommands
         {
             grid.Add(
                 token.Name, token.Id, token.Kind, token.Role, token.Labels.Text(), token.State,
-                When(token.ExpiresAt), When(token.LastUsedAt), token.CreatedBy);
+                FormatTime(token.ExpiresAt), FormatTime(token.LastUsedAt), token.CreatedBy);
         }
 
-        if (grid.Count == 0) terminal.Note("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
+        if (grid.Count == 0) terminal.PrintNote("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
         else grid.Print(terminal);
     }
 }

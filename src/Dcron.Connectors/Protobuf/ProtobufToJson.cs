@@ -13,7 +13,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
 {
     private const int MaxDepth = 30;
 
-    private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions RelaxedEscaping = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     public static WireType WireTypeOf(FieldDescriptor field) => field.FieldType switch
     {
@@ -29,7 +29,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
     {
         try
         {
-            return Decode(type, ByteString.CopyFrom(bytes), 0)?.ToJsonString(Readable) ?? "null";
+            return Decode(type, ByteString.CopyFrom(bytes), 0)?.ToJsonString(RelaxedEscaping) ?? "null";
         }
         catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidOperationException or JsonException or ArgumentException)
         {
@@ -85,12 +85,12 @@ internal sealed class ProtobufToJson(TypeRegistry types)
 
     private void Add(JsonObject json, FieldDescriptor field, JsonNode? value)
     {
-        if (field.IsMap) (json[field.JsonName] ??= new JsonObject())[PartOfEntry(1)!.ToString()] = PartOfEntry(2);
+        if (field.IsMap) (json[field.JsonName] ??= new JsonObject())[GetEntryField(1)!.ToString()] = GetEntryField(2);
         else if (field.IsRepeated) (json[field.JsonName] ??= new JsonArray()).AsArray().Add(value);
         else json[field.JsonName] = value;
 
         // A map entry may omit a default key or value. Zero bytes decode to the default of every type.
-        JsonNode? PartOfEntry(int number)
+        JsonNode? GetEntryField(int number)
         {
             var part = field.MessageType.Fields[number];
             return value!.AsObject().TryGetPropertyValue(part.JsonName, out var given) ? given?.DeepClone() : Read(new CodedInputStream(new byte[8]), part, 0);
@@ -103,7 +103,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         FieldType.String => input.ReadString(),
         FieldType.Bytes => input.ReadBytes().ToBase64(),
         FieldType.Bool => input.ReadBool(),
-        FieldType.Enum => ShowEnum(field, input.ReadEnum()),
+        FieldType.Enum => EnumToJson(field, input.ReadEnum()),
         FieldType.Double => input.ReadDouble() is var number && double.IsFinite(number) ? (JsonNode)number : number.ToString(),
         FieldType.Float => input.ReadFloat() is var number && float.IsFinite(number) ? (JsonNode)number : number.ToString(),
         FieldType.Int32 => input.ReadInt32(),
@@ -119,7 +119,7 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         _ => throw new InvalidOperationException($"{field.Name} is a group, but was sent with a length."),
     };
 
-    private static JsonNode? ShowEnum(FieldDescriptor field, int number)
+    private static JsonNode? EnumToJson(FieldDescriptor field, int number)
     {
         if (WellKnown.IsNullValue(field)) return null;
         if (field.EnumType.FindValueByNumber(number) is { } named) return named.Name;

@@ -8,13 +8,13 @@ internal sealed class RawCalls(CallInvoker invoker, CallOptions options)
     private static readonly Marshaller<byte[]> Bytes = Marshallers.Create(bytes => bytes, bytes => bytes);
 
     /// <returns>The server's status. A status that the library generates for a broken connection is thrown instead, so it cannot match a job's expected status.</returns>
-    public async Task<Status> CallAsync(string service, string method, IReadOnlyList<byte[]> requests, Action<byte[]> answered)
+    public async Task<Status> CallAsync(string service, string method, IReadOnlyList<byte[]> requests, Action<byte[]> onResponse)
     {
         using var call = invoker.AsyncDuplexStreamingCall(new Method<byte[], byte[]>(MethodType.DuplexStreaming, service, method, Bytes, Bytes), null, options);
         _ = WriteAsync(call.RequestStream, requests);
         try
         {
-            while (await call.ResponseStream.MoveNext(options.CancellationToken)) answered(call.ResponseStream.Current);
+            while (await call.ResponseStream.MoveNext(options.CancellationToken)) onResponse(call.ResponseStream.Current);
             return Status.DefaultSuccess;
         }
         catch (RpcException fault) when (fault.Status.DebugException is null && !options.CancellationToken.IsCancellationRequested)

@@ -15,27 +15,27 @@ internal sealed class ServerSchema(RawCalls calls)
     private readonly Queue<string> versions = new(["v1alpha", "v1"]);
     private readonly Dictionary<string, FileDescriptorProto> received = [];
     private readonly HashSet<string> visited = [];
-    private readonly List<ByteString> importsFirst = [];
-    private readonly List<string> missing = [];
+    private readonly List<ByteString> filesInDependencyOrder = [];
+    private readonly List<string> missingFiles = [];
 
-    /// <param name="others">The types of the request's Any values, which the service's file need not import.</param>
-    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(string service, string method, IEnumerable<string> others)
+    /// <param name="anyTypes">The types of the request's Any values, which the service's file need not import.</param>
+    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(string service, string method, IEnumerable<string> anyTypes)
     {
-        foreach (var symbol in others.Prepend(service).Distinct()) await AskAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
-        foreach (var name in received.Keys.ToList()) await AddAsync(name);
+        foreach (var symbol in anyTypes.Prepend(service).Distinct()) await SendReflectionRequestAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
+        foreach (var name in received.Keys.ToList()) await AddFileAsync(name);
         var files = Build();
         if (files.SelectMany(file => file.Services).FirstOrDefault(one => one.FullName == service) is not { } found)
         {
-            var listed = (await AskAsync(new ServerReflectionRequest { ListServices = "*" })).ListServicesResponse?.Service ?? [];
-            throw Unknown($"the server has no service '{service}'", listed.Select(one => one.Name));
+            var listed = (await SendReflectionRequestAsync(new ServerReflectionRequest { ListServices = "*" })).ListServicesResponse?.Service ?? [];
+            throw NotFound($"the server has no service '{service}'", listed.Select(one => one.Name));
         }
 
         return found.FindMethodByName(method) is { } described
             ? (described, TypeRegistry.FromFiles(files.Concat(WellKnown.Files)))
-            : throw Unknown($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
+            : throw NotFound($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
     }
 
-    private static ConnectorException Unknown(string what, IEnumerable<string> known) => new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
+    private static ConnectorException NotFound(string what, IEnumerable<string> known) => new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
 
     // No request can set an extension, and those that declare options refer to descriptor.proto, which may be missing too.
     private static void RemoveExtensions(IEnumerable<DescriptorProto> messages)
@@ -51,33 +51,33 @@ internal sealed class ServerSchema(RawCalls calls)
     {
         try
         {
-            return FileDescriptor.BuildFromByteStrings(importsFirst);
+            return FileDescriptor.BuildFromByteStrings(filesInDependencyOrder);
         }
-        catch (DescriptorValidationException fault) when (missing.Count > 0)
+        catch (DescriptorValidationException fault) when (missingFiles.Count > 0)
         {
-            throw new ConnectorException($"not sent: the server's reflection lacks the imported file '{string.Join("', '", missing)}': {fault.Message}");
+            throw new ConnectorException($"not sent: the server's reflection lacks the imported file '{string.Join("', '", missingFiles)}': {fault.Message}");
         }
     }
 
-    private async Task AddAsync(string name)
+    private async Task AddFileAsync(string name)
     {
         if (!visited.Add(name)) return;
         if (visited.Count > MaxFiles) throw new ConnectorException($"not sent: the server describes the service by more than {MaxFiles} files");
-        if (!received.ContainsKey(name)) await AskAsync(new ServerReflectionRequest { FileByFilename = name });
+        if (!received.ContainsKey(name)) await SendReflectionRequestAsync(new ServerReflectionRequest { FileByFilename = name });
         if (!received.TryGetValue(name, out var file))
         {
             // Servers often omit imports that only define options. Use an empty file: building fails if one of its types is needed.
-            missing.Add(name);
+            missingFiles.Add(name);
             file = new FileDescriptorProto { Name = name };
         }
 
-        foreach (var import in file.Dependency) await AddAsync(import);
+        foreach (var import in file.Dependency) await AddFileAsync(import);
         file.Extension.Clear();
         RemoveExtensions(file.MessageType);
-        importsFirst.Add(file.ToByteString());
+        filesInDependencyOrder.Add(file.ToByteString());
     }
 
-    private async Task<ServerReflectionResponse> AskAsync(ServerReflectionRequest request)
+    private async Task<ServerReflectionResponse> SendReflectionRequestAsync(ServerReflectionRequest request)
     {
         for (; versions.TryPeek(out var version); versions.Dequeue())
         {

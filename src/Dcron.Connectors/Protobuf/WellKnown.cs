@@ -25,11 +25,11 @@ internal static class WellKnown
 
     public static bool IsNullValue(FieldDescriptor field) => field.FieldType == FieldType.Enum && field.EnumType.FullName == "google.protobuf.NullValue";
 
-    public static IEnumerable<string> TypesIn(JsonElement json) => json.ValueKind switch
+    public static IEnumerable<string> FindAnyTypeNames(JsonElement json) => json.ValueKind switch
     {
-        JsonValueKind.Array => json.EnumerateArray().SelectMany(TypesIn),
+        JsonValueKind.Array => json.EnumerateArray().SelectMany(FindAnyTypeNames),
         JsonValueKind.Object => json.EnumerateObject().SelectMany(
-            member => member.Name == TypeMember && Any.GetTypeName(member.Value.ToString()) is not "" and var name ? [name] : TypesIn(member.Value)),
+            member => member.Name == TypeMember && Any.GetTypeName(member.Value.ToString()) is not "" and var name ? [name] : FindAnyTypeNames(member.Value)),
         _ => [],
     };
 }

@@ -14,7 +14,7 @@ public sealed class ApiConnection : IDisposable
     /// <summary>The request header that carries <see cref="ChangeKey"/>.</summary>
     public const string ChangeKeyHeader = "Dcron-Change-Key";
 
-    private const int LargestPage = 1000;
+    private const int MaxPageSize = 1000;
 
     private readonly HttpClient http;
     private readonly TimeSpan timeout;
@@ -44,7 +44,7 @@ public sealed class ApiConnection : IDisposable
     }
 
     /// <summary>The current address, for messages.</summary>
-    public string Endpoint => endpoints.Current.Shown;
+    public string Endpoint => endpoints.Current.DisplayAddress;
 
     /// <summary>Sends any request whose response is JSON.</summary>
     /// <param name="path">The escaped path relative to the endpoint, such as <c>api/jobs/backup</c>.</param>
@@ -54,21 +54,21 @@ public sealed class ApiConnection : IDisposable
         HttpMethod method, string path, HttpContent? body, CancellationToken cancel, (string Name, string? Value) header = default, bool untimed = false)
         where T : class
     {
-        using var response = await CallAsync(Request(method, path, body, header), cancel, untimed: untimed);
+        using var response = await CallAsync(CreateRequest(method, path, body, header), cancel, untimed: untimed);
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
-        if (!response.IsSuccessStatusCode) throw Refusal((int)response.StatusCode, bytes);
-        var json = Parse(bytes) ?? throw Unavailable("returned a response that is not JSON; it does not seem to be a Dcron node.");
+        if (!response.IsSuccessStatusCode) throw CreateResponseError((int)response.StatusCode, bytes);
+        var json = Parse(bytes) ?? throw UnavailableError("returned a response that is not JSON; it does not seem to be a Dcron node.");
         return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString(), IsStale = response.Headers.Contains("X-Dcron-Stale-Seconds") };
     }
 
     /// <summary>Posts to the Dkron API, whose errors are plain text.</summary>
     public async Task<PlainAnswer> PostPlainAsync(string path, string body, CancellationToken cancel)
     {
-        using var response = await CallAsync(Request(HttpMethod.Post, path, RequestBody.Json(body)), cancel);
+        using var response = await CallAsync(CreateRequest(HttpMethod.Post, path, RequestBody.FromJson(body)), cancel);
         var status = (int)response.StatusCode;
-        return IsAway(status)
-            ? throw Unavailable($"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds.")
-            : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. NotesOf(response)]);
+        return IsUnavailableStatus(status)
+            ? throw UnavailableError($"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds.")
+            : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. GetNotes(response)]);
     }
 
     public void Dispose() => http.Dispose();
@@ -76,10 +76,10 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Gets the node's health report, which an unhealthy node returns with an error status.</summary>
     internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
     {
-        using var response = await CallAsync(Request(HttpMethod.Get, "health/ready", null), cancel);
-        return Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health && health.Member("checks") is not null
+        using var response = await CallAsync(CreateRequest(HttpMethod.Get, "health/ready", null), cancel);
+        return Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health && health.FindMember("checks") is not null
             ? new Response<HealthResponse>(this, health)
-            : throw Unavailable("returned an unexpected response; it does not seem to be a Dcron node.");
+            : throw UnavailableError("returned an unexpected response; it does not seem to be a Dcron node.");
     }
 
     /// <summary>Enumerates the items of a paged list.</summary>
@@ -92,27 +92,27 @@ public sealed class ApiConnection : IDisposable
         var (left, cursor) = (limit ?? int.MaxValue, "");
         while (left > 0)
         {
-            var query = Query.Of(("limit", $"{Math.Min(left, LargestPage)}"), ("cursor", cursor.Length == 0 ? null : cursor));
+            var query = Query.Build(("limit", $"{Math.Min(left, MaxPageSize)}"), ("cursor", cursor.Length == 0 ? null : cursor));
             var page = await SendAsync<T>(HttpMethod.Get, path + (path.Contains('?') ? '&' + query[1..] : query), null, cancel);
-            foreach (var item in ItemsOf(page))
+            foreach (var item in GetItems(page))
             {
                 if (wanted?.Invoke(item.Value) == false) continue;
                 yield return item;
                 if (--left == 0) yield break;
             }
 
-            var next = page.Json.Text("next");
+            var next = page.Json.GetText("next");
             if (next.Length == 0 || next == cursor) yield break;
             cursor = next;
         }
     }
 
     /// <summary>The items of one page, or of an unpaged list.</summary>
-    internal IReadOnlyList<Response<T>> ItemsOf<T>(Response<T> page)
+    internal IReadOnlyList<Response<T>> GetItems<T>(Response<T> page)
         where T : class
     {
         List<Response<T>> items = [];
-        if (page.Json.Member("items") is { ValueKind: JsonValueKind.Array } array)
+        if (page.Json.FindMember("items") is { ValueKind: JsonValueKind.Array } array)
             foreach (var item in array.EnumerateArray()) items.Add(new(this, item) { IsStale = page.IsStale });
         return items;
     }
@@ -122,18 +122,18 @@ public sealed class ApiConnection : IDisposable
     {
         var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
         if (response.IsSuccessStatusCode) return response;
-        using (response) throw Refusal((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
+        using (response) throw CreateResponseError((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
     }
 
     /// <summary>The lines of a response, as they arrive.</summary>
     /// <param name="incomplete">The message for a connection that breaks before the end.</param>
     /// <param name="body">The body to post, or null for a GET request.</param>
     /// <param name="onNote">Receives the server's warnings before the first line.</param>
-    internal async IAsyncEnumerable<string> LinesAsync(
+    internal async IAsyncEnumerable<string> ReadLinesAsync(
         string path, string incomplete, [EnumeratorCancellation] CancellationToken cancel, HttpContent? body = null, Action<string>? onNote = null)
     {
-        using var response = await OpenAsync(Request(body is null ? HttpMethod.Get : HttpMethod.Post, path, body), cancel);
-        foreach (var note in NotesOf(response)) onNote?.Invoke(note);
+        using var response = await OpenAsync(CreateRequest(body is null ? HttpMethod.Get : HttpMethod.Post, path, body), cancel);
+        foreach (var note in GetNotes(response)) onNote?.Invoke(note);
         using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
         while (await NextAsync() is { } line) yield return line;
 
@@ -145,7 +145,7 @@ public sealed class ApiConnection : IDisposable
             }
             catch (Exception e) when (e is IOException or HttpRequestException)
             {
-                throw Translated(new(ApiError.Unavailable, incomplete));
+                throw Translate(new(ApiError.Unavailable, incomplete));
             }
         }
     }
@@ -159,20 +159,20 @@ public sealed class ApiConnection : IDisposable
         }
         catch (JsonException e)
         {
-            throw Unavailable($"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
+            throw UnavailableError($"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
         }
     }
 
-    internal static HttpRequestMessage Request(HttpMethod method, string path, HttpContent? body, (string Name, string? Value) header = default)
+    internal static HttpRequestMessage CreateRequest(HttpMethod method, string path, HttpContent? body, (string Name, string? Value) header = default)
     {
         var request = new HttpRequestMessage(method, path) { Content = body };
         if (header is ({ } name, { } value)) request.Headers.TryAddWithoutValidation(name, value);
         return request;
     }
 
-    internal Exception Unavailable(string what) => Translated(new(ApiError.Unavailable, $"{Endpoint} {what}"));
+    internal Exception UnavailableError(string what) => Translate(new(ApiError.Unavailable, $"{Endpoint} {what}"));
 
-    private static IEnumerable<string> NotesOf(HttpResponseMessage response) => response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
+    private static IEnumerable<string> GetNotes(HttpResponseMessage response) => response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
 
     private async Task<HttpResponseMessage> CallAsync(
         HttpRequestMessage request, CancellationToken cancel, HttpCompletionOption until = HttpCompletionOption.ResponseContentRead, bool untimed = false)
@@ -188,45 +188,45 @@ public sealed class ApiConnection : IDisposable
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError && endpoints.Current.Trust?.Refusal is { } refusal)
         {
-            throw Unavailable($"is not trusted, so the request was not sent: {refusal}.{AlsoTried(e)}");
+            throw UnavailableError($"is not trusted, so the request was not sent: {refusal}.{DescribeOtherEndpoints(e)}");
         }
         catch (HttpRequestException e)
         {
-            throw Translated(new(ApiError.ConnectionFailed, $"{Endpoint} cannot be reached: {Why(e)}.{AlsoTried(e)}"));
+            throw Translate(new(ApiError.ConnectionFailed, $"{Endpoint} cannot be reached: {DescribeConnectionError(e)}.{DescribeOtherEndpoints(e)}"));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Translated(
+            throw Translate(
                 new(ApiError.Timeout, $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."));
         }
     }
 
     // A proxy may return an error of any shape, so it is parsed member by member rather than deserialized.
-    private Exception Refusal(int status, byte[] body)
+    private Exception CreateResponseError(int status, byte[] body)
     {
-        if (status < 400) return Unavailable($"returned a redirect ({status}); it does not seem to be a Dcron node.");
+        if (status < 400) return UnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
         var (problem, details) = (Parse(body) ?? default, new List<string>());
-        if (problem.Member("errors") is { ValueKind: JsonValueKind.Object } errors)
+        if (problem.FindMember("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
             foreach (var field in errors.EnumerateObject())
                 foreach (var message in field.Value.ValueKind == JsonValueKind.Array ? field.Value.EnumerateArray().ToArray() : [field.Value])
                     details.Add($"{field.Name}: {message}");
         }
 
-        var said = problem.Text(details.Count > 0 ? "title" : "detail");
-        if (said.Length == 0) said = problem.Text("title");
+        var said = problem.GetText(details.Count > 0 ? "title" : "detail");
+        if (said.Length == 0) said = problem.GetText("title");
         if (said.Length == 0) said = $"{Endpoint} rejected the request without an error message; is it a Dcron node?";
-        var error = IsAway(status) ? ApiError.Unavailable
+        var error = IsUnavailableStatus(status) ? ApiError.Unavailable
             : status == 401 && endpoints.Current.Authorization is null ? ApiError.NoCredentials
             : ApiError.Refused;
-        var type = problem.Member("type")?.ToString();
-        return Translated(new(error, $"{said.TrimEnd('.')} ({status})") { Status = status, ProblemType = type, Details = details });
+        var type = problem.FindMember("type")?.ToString();
+        return Translate(new(error, $"{said.TrimEnd('.')} ({status})") { Status = status, ProblemType = type, Details = details });
     }
 
-    internal Exception Translated(DcronApiException error) => translate?.Invoke(error) ?? error;
+    internal Exception Translate(DcronApiException error) => translate?.Invoke(error) ?? error;
 
     // These statuses mean that no scheduler or backend is available, not that the request was rejected.
-    private static bool IsAway(int status) => status is 502 or 503 or 504;
+    private static bool IsUnavailableStatus(int status) => status is 502 or 503 or 504;
 
     private static JsonElement? Parse(byte[] bytes)
     {
@@ -240,20 +240,20 @@ public sealed class ApiConnection : IDisposable
         }
     }
 
-    private string AlsoTried(HttpRequestException e) =>
-        EndpointFailover.SentNothing(e) && string.Join(", ", endpoints.Others) is { Length: > 0 } others ? $" Also tried: {others}." : "";
+    private string DescribeOtherEndpoints(HttpRequestException e) =>
+        EndpointFailover.FailedBeforeSending(e) && string.Join(", ", endpoints.OtherAddresses) is { Length: > 0 } others ? $" Also tried: {others}." : "";
 
-    private string Why(HttpRequestException e) => e switch
+    private string DescribeConnectionError(HttpRequestException e) => e switch
     {
         { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => "the connection was refused",
         { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name could not be resolved",
-        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed (" + Innermost(e) + ")",
+        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed (" + GetInnermostMessage(e) + ")",
         { HttpRequestError: HttpRequestError.ResponseEnded } when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
             "it closed the connection without responding (a node set up with init or join requires https:// and a token)",
-        _ => Innermost(e),
+        _ => GetInnermostMessage(e),
     };
 
-    private static string Innermost(Exception e)
+    private static string GetInnermostMessage(Exception e)
     {
         while (e.InnerException is not null) e = e.InnerException;
         return e.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');

@@ -12,7 +12,7 @@ namespace Dcron.Contracts.Client;
 public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust? Trust = null)
 {
     /// <summary>The address without the password, for messages.</summary>
-    internal string Shown => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
+    internal string DisplayAddress => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
 
     internal AuthenticationHeaderValue? Authorization
     {
@@ -25,7 +25,7 @@ public sealed record ApiEndpoint(Uri Address, string? Token = null, IServerTrust
     }
 
     /// <summary>The address without credentials.</summary>
-    public override string ToString() => Shown;
+    public override string ToString() => DisplayAddress;
 }
 
 /// <summary>Validates a server's certificate before anything is sent to it.</summary>

@@ -6,15 +6,15 @@ namespace Dcron.Contracts.Client;
 public sealed partial class DcronApiClient
 {
     public Task<IReadOnlyList<Response<ChannelResponse>>> ListChannelsAsync(CancellationToken cancel = default) =>
-        ItemsAsync<ChannelResponse>("api/channels", cancel);
+        GetItemsAsync<ChannelResponse>("api/channels", cancel);
 
     public Task<Response<ChannelResponse>> GetChannelAsync(string name, CancellationToken cancel = default) =>
-        GetAsync<ChannelResponse>(PathOf("channels", name), cancel);
+        GetAsync<ChannelResponse>(BuildResourcePath("channels", name), cancel);
 
     /// <summary>Creates or replaces a managed channel. Credentials that the JSON document omits are kept.</summary>
     public Task<Response<ChannelSavedResponse>> PutChannelAsync(string name, string document, CancellationToken cancel = default) =>
-        connection.SendAsync<ChannelSavedResponse>(HttpMethod.Put, PathOf("channels", name), RequestBody.Json(document), cancel);
+        connection.SendAsync<ChannelSavedResponse>(HttpMethod.Put, BuildResourcePath("channels", name), RequestBody.FromJson(document), cancel);
 
     public Task<Response<JobDeletedResponse>> DeleteChannelAsync(string name, CancellationToken cancel = default) =>
-        DeleteAsync<JobDeletedResponse>(PathOf("channels", name), cancel);
+        DeleteAsync<JobDeletedResponse>(BuildResourcePath("channels", name), cancel);
 }

@@ -24,74 +24,74 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
 
     public Task<Response<CallerResponse>> WhoAmIAsync(CancellationToken cancel = default) => GetAsync<CallerResponse>("api/whoami", cancel);
 
-    public Task<IReadOnlyList<Response<TokenResponse>>> ListTokensAsync(CancellationToken cancel = default) => ItemsAsync<TokenResponse>("api/tokens", cancel);
+    public Task<IReadOnlyList<Response<TokenResponse>>> ListTokensAsync(CancellationToken cancel = default) => GetItemsAsync<TokenResponse>("api/tokens", cancel);
 
     /// <summary>Creates an API token. Its <paramref name="lifetime"/> is a duration such as <c>30d</c>, or <c>ever</c>.</summary>
     public Task<Response<TokenResponse>> CreateTokenAsync(
         string name, string role, IReadOnlyDictionary<string, string>? labels = null, string? lifetime = null, CancellationToken cancel = default) =>
-        PostAsync<TokenResponse>("api/tokens", RequestBody.Of(("name", name), ("role", role), ("labels", labels), ("for", lifetime)), cancel);
+        PostAsync<TokenResponse>("api/tokens", RequestBody.FromMembers(("name", name), ("role", role), ("labels", labels), ("for", lifetime)), cancel);
 
     public Task<Response<TokensRevokedResponse>> RevokeTokenAsync(string nameOrId, CancellationToken cancel = default) =>
-        DeleteAsync<TokensRevokedResponse>(PathOf("tokens", nameOrId), cancel);
+        DeleteAsync<TokensRevokedResponse>(BuildResourcePath("tokens", nameOrId), cancel);
 
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListAuditAsync(AuditFilter filter, int? limit = null, CancellationToken cancel = default) =>
-        connection.ListAsync<AuditEntryResponse>("api/audit" + QueryOf(filter, format: null), limit, cancel);
+        connection.ListAsync<AuditEntryResponse>("api/audit" + BuildAuditQuery(filter, format: null), limit, cancel);
 
     /// <summary>Lists one job's audit entries. Requires only read access to the job.</summary>
     public IAsyncEnumerable<Response<AuditEntryResponse>> ListJobAuditAsync(string name, int? limit = null, CancellationToken cancel = default) =>
-        connection.ListAsync<AuditEntryResponse>(PathOf("jobs", name) + "/audit", limit, cancel);
+        connection.ListAsync<AuditEntryResponse>(BuildResourcePath("jobs", name) + "/audit", limit, cancel);
 
     /// <summary>The lines of the audit log in the <paramref name="format"/> <c>jsonl</c> or <c>csv</c>.</summary>
-    public IAsyncEnumerable<string> ExportAuditAsync(AuditFilter filter, string format, CancellationToken cancel = default) => connection.LinesAsync(
-        "api/audit:export" + QueryOf(filter, format), "The connection was lost before the last entry was received. The export is incomplete.", cancel);
+    public IAsyncEnumerable<string> ExportAuditAsync(AuditFilter filter, string format, CancellationToken cancel = default) => connection.ReadLinesAsync(
+        "api/audit:export" + BuildAuditQuery(filter, format), "The connection was lost before the last entry was received. The export is incomplete.", cancel);
 
     public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
         GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
 
     /// <summary>The status with only the firing alerts of one job. Releases before 0.3.0 reject it.</summary>
     public Task<Response<AlertStatusResponse>> GetJobAlertStatusAsync(string job, CancellationToken cancel = default) =>
-        GetAsync<AlertStatusResponse>("api/alerts/status" + Query.Of(("job", job)), cancel);
+        GetAsync<AlertStatusResponse>("api/alerts/status" + Query.Build(("job", job)), cancel);
 
     public Task<IReadOnlyList<Response<AlertResponse>>> ListAlertsAsync(string? job = null, int? limit = null, CancellationToken cancel = default) =>
-        ItemsAsync<AlertResponse>("api/alerts" + Query.Of(("job", job), ("limit", limit?.ToString())), cancel);
+        GetItemsAsync<AlertResponse>("api/alerts" + Query.Build(("job", job), ("limit", limit?.ToString())), cancel);
 
     public Task<IReadOnlyList<Response<DeliveryResponse>>> ListDeliveriesAsync(CancellationToken cancel = default) =>
-        ItemsAsync<DeliveryResponse>("api/alerts/deliveries", cancel);
+        GetItemsAsync<DeliveryResponse>("api/alerts/deliveries", cancel);
 
     public async Task<IReadOnlyList<Response<DeliveryResponse>>> TestAlertsAsync(string? channel, string? job, CancellationToken cancel = default) =>
-        connection.ItemsOf(await PostLongAsync<DeliveryResponse>("api/alerts/test" + Query.Of(("channel", channel), ("job", job)), null, cancel));
+        connection.GetItems(await PostWithoutTimeoutAsync<DeliveryResponse>("api/alerts/test" + Query.Build(("channel", channel), ("job", job)), null, cancel));
 
     /// <summary>Creates a backup, and returns the file with a summary of its contents.</summary>
     public async Task<(JsonElement File, Response<BackupContentsResponse> Contents)> CreateBackupAsync(CancellationToken cancel = default)
     {
-        var file = (await PostLongAsync<object>("api/backup:create", null, cancel)).Json;
-        return (file, new(connection, file.Member("contents") ?? throw connection.Unavailable("returned a response that is not a backup.")));
+        var file = (await PostWithoutTimeoutAsync<object>("api/backup:create", null, cancel)).Json;
+        return (file, new(connection, file.FindMember("contents") ?? throw connection.UnavailableError("returned a response that is not a backup.")));
     }
 
     public Task<Response<BackupRestoredResponse>> RestoreBackupAsync(Stream file, bool catchUp, bool paused, bool dryRun, CancellationToken cancel = default) =>
-        PostLongAsync<BackupRestoredResponse>(
-            "api/backup:restore" + Query.Of(("catchUp", Query.Flag(catchUp)), ("paused", Query.Flag(paused)), ("dryRun", Query.Flag(dryRun))),
+        PostWithoutTimeoutAsync<BackupRestoredResponse>(
+            "api/backup:restore" + Query.Build(("catchUp", Query.Flag(catchUp)), ("paused", Query.Flag(paused)), ("dryRun", Query.Flag(dryRun))),
             new StreamContent(file) { Headers = { ContentType = new("application/json") } },
             cancel);
 
-    private static string QueryOf(AuditFilter filter, string? format) => Query.Of(
+    private static string BuildAuditQuery(AuditFilter filter, string? format) => Query.Build(
         ("who", filter.Who), ("action", filter.Action), ("outcome", filter.Outcome), ("format", format), ("from", filter.From), ("to", filter.To),
         ("thing", filter.Thing));
 
     // Escaping does not change dots, and a segment of only dots would address a different resource.
-    private static string PathOf(string collection, string name) => name.Trim('.').Length > 0
+    private static string BuildResourcePath(string collection, string name) => name.Trim('.').Length > 0
         ? $"api/{collection}/{Uri.EscapeDataString(name)}"
         : throw new ArgumentException($"'{name}' is not a valid name or id.", nameof(name));
 
     private Task<Response<T>> GetAsync<T>(string path, CancellationToken cancel) where T : class => connection.SendAsync<T>(HttpMethod.Get, path, null, cancel);
 
-    private async Task<IReadOnlyList<Response<T>>> ItemsAsync<T>(string path, CancellationToken cancel) where T : class =>
-        connection.ItemsOf(await GetAsync<T>(path, cancel));
+    private async Task<IReadOnlyList<Response<T>>> GetItemsAsync<T>(string path, CancellationToken cancel) where T : class =>
+        connection.GetItems(await GetAsync<T>(path, cancel));
 
     private Task<Response<T>> PostAsync<T>(string path, HttpContent? body, CancellationToken cancel) where T : class =>
         connection.SendAsync<T>(HttpMethod.Post, path, body, cancel);
 
-    private Task<Response<T>> PostLongAsync<T>(string path, HttpContent? body, CancellationToken cancel) where T : class =>
+    private Task<Response<T>> PostWithoutTimeoutAsync<T>(string path, HttpContent? body, CancellationToken cancel) where T : class =>
         connection.SendAsync<T>(HttpMethod.Post, path, body, cancel, untimed: true);
 
     private Task<Response<T>> DeleteAsync<T>(string path, CancellationToken cancel) where T : class =>

@@ -20,16 +20,16 @@ internal sealed class EndpointFailover : HttpMessageHandler
     {
         var count = endpoints.DistinctBy(endpoint => endpoint.Address).Count();
         var connect = count == 1 ? Timeout.InfiniteTimeSpan : TimeSpan.FromTicks(Math.Min(ConnectTimeout.Ticks, timeout.Ticks / (count + 1)));
-        (this.endpoints, clients) = (endpoints, [.. endpoints.Select(endpoint => Connect(endpoint, connect))]);
+        (this.endpoints, clients) = (endpoints, [.. endpoints.Select(endpoint => CreateInvoker(endpoint, connect))]);
     }
 
     /// <summary>The endpoint that was tried last.</summary>
     public ApiEndpoint Current => endpoints[current];
 
     /// <summary>The addresses besides <see cref="Current"/>.</summary>
-    public IEnumerable<string> Others => endpoints.Select(endpoint => endpoint.Shown).Except([Current.Shown], StringComparer.Ordinal);
+    public IEnumerable<string> OtherAddresses => endpoints.Select(endpoint => endpoint.DisplayAddress).Except([Current.DisplayAddress], StringComparer.Ordinal);
 
-    public static bool SentNothing(HttpRequestException e) => e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
+    public static bool FailedBeforeSending(HttpRequestException e) => e.HttpRequestError is HttpRequestError.ConnectionError or HttpRequestError.NameResolutionError
         or HttpRequestError.SecureConnectionError or HttpRequestError.ProxyTunnelError;
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
@@ -38,12 +38,12 @@ internal sealed class EndpointFailover : HttpMessageHandler
         for (var tried = 1; ; tried++)
         {
             var index = current = (first + tried - 1) % endpoints.Count;
-            (request.RequestUri, request.Headers.Authorization) = (new Uri(endpoints[index].Shown + path), endpoints[index].Authorization);
+            (request.RequestUri, request.Headers.Authorization) = (new Uri(endpoints[index].DisplayAddress + path), endpoints[index].Authorization);
             try
             {
                 return await SendToAsync(clients[index], request, cancellationToken);
             }
-            catch (HttpRequestException e) when (SentNothing(e) && tried < endpoints.Count)
+            catch (HttpRequestException e) when (FailedBeforeSending(e) && tried < endpoints.Count)
             {
                 // Try the next endpoint.
             }
@@ -68,7 +68,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
         }
     }
 
-    private static HttpMessageInvoker Connect(ApiEndpoint endpoint, TimeSpan timeout)
+    private static HttpMessageInvoker CreateInvoker(ApiEndpoint endpoint, TimeSpan timeout)
     {
         var handler = new SocketsHttpHandler
         {

@@ -6,28 +6,28 @@ namespace Dcron.Contracts.Client;
 /// <param name="document">A job document, or the <see cref="Response{T}.Json"/> of a job.</param>
 public sealed class JobOutline(JsonElement document)
 {
-    public string Name => document.Text("name");
+    public string Name => document.GetText("name");
 
-    public string Schedule => document.Text("schedule");
+    public string Schedule => document.GetText("schedule");
 
-    public string Timezone => document.Text("timezone");
+    public string Timezone => document.GetText("timezone");
 
-    public string Jitter => document.Text("jitter");
+    public string Jitter => document.GetText("jitter");
 
-    public string WorkKind => document.Member("work")?.Text("kind") ?? "";
+    public string WorkKind => document.FindMember("work")?.GetText("kind") ?? "";
 
     /// <summary>Null if the job has a schedule instead of dependencies.</summary>
-    public JobDependencies? After => document.Member("after") is { } after
-        ? new(after.Member("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.Text("on"), after.Text("join"))
+    public JobDependencies? After => document.FindMember("after") is { } after
+        ? new(after.FindMember("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.GetText("on"), after.GetText("join"))
         : null;
 
     /// <summary>Null unless a watched crontab defines the job.</summary>
-    public JobCrontab? Crontab => document.Member("crontab") is { } crontab
-        ? new($"{crontab.Text("file")}:{crontab.Text("line")}", crontab.Member("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? [])
+    public JobCrontab? Crontab => document.FindMember("crontab") is { } crontab
+        ? new($"{crontab.GetText("file")}:{crontab.GetText("line")}", crontab.FindMember("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? [])
         : null;
 
     public IReadOnlyDictionary<string, string> TargetTags =>
-        document.Member("target")?.Member("tags")?.EnumerateObject().ToDictionary(tag => tag.Name, tag => tag.Value.ToString()) ?? [];
+        document.FindMember("target")?.FindMember("tags")?.EnumerateObject().ToDictionary(tag => tag.Name, tag => tag.Value.ToString()) ?? [];
 }
 
 /// <summary>The <c>after</c> field of a job's document.</summary>

@@ -4,7 +4,7 @@ namespace Dcron.Contracts.Client;
 internal static class Query
 {
     /// <summary>Formats the non-null parameters as <c>?a=1&amp;b=2</c>. Empty if there are none.</summary>
-    public static string Of(params ReadOnlySpan<(string Name, string? Value)> parameters)
+    public static string Build(params ReadOnlySpan<(string Name, string? Value)> parameters)
     {
         var given = new List<string>();
         foreach (var (name, value) in parameters)

@@ -9,7 +9,7 @@ namespace Dcron.Contracts.Client;
 internal static class RequestBody
 {
     /// <summary>A JSON object of the members that are neither null nor empty collections. Null if there are none.</summary>
-    public static StringContent? Of(params (string Name, object? Value)[] members)
+    public static StringContent? FromMembers(params (string Name, object? Value)[] members)
     {
         var given = Array.FindAll(members, member => member.Value is not (null or System.Collections.ICollection { Count: 0 }));
         if (given.Length == 0) return null;
@@ -21,10 +21,10 @@ internal static class RequestBody
             json.WriteEndObject();
         }
 
-        return Json(Encoding.UTF8.GetString(buffer.WrittenSpan));
+        return FromJson(Encoding.UTF8.GetString(buffer.WrittenSpan));
     }
 
-    public static StringContent Json(string text) => new(text, Encoding.UTF8, "application/json");
+    public static StringContent FromJson(string text) => new(text, Encoding.UTF8, "application/json");
 
     private static void Write(Utf8JsonWriter json, string name, object? value)
     {

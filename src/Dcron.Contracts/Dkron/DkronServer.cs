@@ -46,17 +46,17 @@ public sealed class DkronServer
         }
         catch (JsonException)
         {
-            throw Failed("the response is not a list of jobs, so it does not seem to be a Dkron server");
+            throw ReadError("the response is not a list of jobs, so it does not seem to be a Dkron server");
         }
         catch (HttpRequestException e)
         {
-            throw Failed(e.StatusCode is { } status ? $"the server returned status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
+            throw ReadError(e.StatusCode is { } status ? $"the server returned status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Failed($"there was no response within {timeout.TotalSeconds:0.###} s");
+            throw ReadError($"there was no response within {timeout.TotalSeconds:0.###} s");
         }
     }
 
-    private HttpRequestException Failed(string why, HttpStatusCode? status = null) => new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
+    private HttpRequestException ReadError(string why, HttpStatusCode? status = null) => new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
 }

@@ -10,12 +10,12 @@ namespace Dcron.Contracts.Responses;
 /// <summary>The <see cref="JsonSerializer"/> configuration for writing responses.</summary>
 public static class ApiJson
 {
-    internal static readonly JsonSerializerOptions WriteOptions = Create();
+    internal static readonly JsonSerializerOptions WriteOptions = CreateWriteOptions();
 
     /// <summary>Writes a response in the server's format.</summary>
     public static JsonTypeInfo<T> Writer<T>() => (JsonTypeInfo<T>)WriteOptions.GetTypeInfo(typeof(T));
 
-    private static JsonSerializerOptions Create()
+    private static JsonSerializerOptions CreateWriteOptions()
     {
         var options = new JsonSerializerOptions
         {
@@ -33,7 +33,7 @@ public static class ApiJson
     {
         foreach (var member in type.Properties)
         {
-            if (member.Attribute<OmitEmptyAttribute>() is not { } omit) continue;
+            if (member.FindAttribute<OmitEmptyAttribute>() is not { } omit) continue;
             if (type.Properties.FirstOrDefault(other => other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)) is { } decisive)
                 member.ShouldSerialize = (response, _) => decisive.Get!(response) is not null;
             else if (member.IsGetNullable) member.ShouldSerialize = (_, value) => value is not null;

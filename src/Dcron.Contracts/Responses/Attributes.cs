@@ -29,7 +29,7 @@ internal sealed class SchemaAttribute(string? name = null) : Attribute
 internal static class MemberAttributes
 {
     /// <summary>Also checks the constructor parameter, which holds the attributes of a positional record's member.</summary>
-    public static T? Attribute<T>(this JsonPropertyInfo member) where T : Attribute =>
+    public static T? FindAttribute<T>(this JsonPropertyInfo member) where T : Attribute =>
         (T?)(member.AssociatedParameter?.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false).FirstOrDefault()
             ?? member.AttributeProvider?.GetCustomAttributes(typeof(T), inherit: false).FirstOrDefault());
 }

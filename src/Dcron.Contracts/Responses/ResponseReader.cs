@@ -65,7 +65,7 @@ public static class ResponseReader
 
     private static object ReadRecord(JsonElement json, Type type)
     {
-        var (record, members) = (RuntimeHelpers.GetUninitializedObject(type), Members.GetOrAdd(type, MembersOf));
+        var (record, members) = (RuntimeHelpers.GetUninitializedObject(type), Members.GetOrAdd(type, DiscoverMembers));
         foreach (var (name, field, hasDefault) in members)
         {
             var value = !IsMissing(json) && json.TryGetProperty(name, out var found) ? found : default;
@@ -80,7 +80,7 @@ public static class ResponseReader
         return record;
     }
 
-    private static Member[] MembersOf(Type type)
+    private static Member[] DiscoverMembers(Type type)
     {
         var (members, nullability) = (new List<Member>(), new NullabilityInfoContext());
         foreach (var property in type.GetProperties())

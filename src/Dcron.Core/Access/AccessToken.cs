@@ -31,17 +31,17 @@ public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Ho
 
     public Caller Caller => Holder with { TokenId = Id, ExpiresAt = ExpiresAt };
 
-    public bool CountsAt(DateTimeOffset now) => RevokedAt is null && !(ExpiresAt <= now);
+    public bool IsValidAt(DateTimeOffset now) => RevokedAt is null && !(ExpiresAt <= now);
 
     /// <summary>The error message for a revoked or expired token. Null if the token is valid.</summary>
-    public string? WhyNot(DateTimeOffset now)
+    public string? WhyNotValid(DateTimeOffset now)
     {
-        if (CountsAt(now)) return null;
+        if (IsValidAt(now)) return null;
         var end = RevokedAt is { } revoked
             ? $"was revoked at {Instants.Text(revoked)}"
             : $"expired at {Instants.Text(ExpiresAt!.Value)}; this node's time is {Instants.Text(now)}";
         return Use == TokenUse.Api
-            ? $"The token '{Holder.Name}' {end}. Create a new one: dcron token create NAME --role {Holder.Role.Word()}"
+            ? $"The token '{Holder.Name}' {end}. Create a new one: dcron token create NAME --role {Holder.Role.ToName()}"
             : $"The session of '{Holder.Name}' {end}. Sign in again.";
     }
 }

@@ -28,53 +28,53 @@ public sealed record Restrictions
     public ImmutableArray<string> OwnerEmailDomains { get; init; } = [];
 
     /// <summary>Whether active pauses can restrict this caller.</summary>
-    public bool ConcernPauses(Caller caller) => IsBoundByAdminPauses(caller) || (caller.IsLimited && !RunDuringPause);
+    public bool PausesCanRestrict(Caller caller) => IsBoundByAdminPauses(caller) || (caller.IsLimitedToLabels && !RunDuringPause);
 
-    public string? WhyNotChange(Caller caller, Pause? own) =>
-        own is { ByAdministrator: true } && IsBoundByAdminPauses(caller) ? Protected("The job", own.By) : null;
+    public string? WhyNotChangePause(Caller caller, Pause? own) =>
+        own is { ByAdministrator: true } && IsBoundByAdminPauses(caller) ? ProtectedPauseMessage("The job", own.By) : null;
 
-    public string? WhyNotChange(Caller caller, PauseRule? rule)
+    public string? WhyNotChangeRule(Caller caller, PauseRule? rule)
     {
         if (rule is not { ByAdministrator: true } || !IsBoundByAdminPauses(caller)) return null;
-        return Protected(rule.Label is { } label ? $"Label {label}" : "The cluster", rule.By);
+        return ProtectedPauseMessage(rule.Label is { } label ? $"Label {label}" : "The cluster", rule.By);
     }
 
     public string? WhyNotRun(Caller caller, JobView job, ImmutableArray<PauseRule> rules)
     {
-        if (caller.IsLimited && !RunDuringPause && rules.Any(rule => rule.Label is null))
+        if (caller.IsLimitedToLabels && !RunDuringPause && rules.Any(rule => rule.Label is null))
         {
             return $"All jobs are paused, and '{caller.Name}' may not run jobs during the pause (dcron.auth.limited.run-during-pause). "
                 + "Wait, or ask an administrator.";
         }
 
-        return WhyNotChange(caller, job.Pause)
-            ?? rules.Where(rule => rule.Holds(job.Definition)).Select(rule => WhyNotChange(caller, rule)).FirstOrDefault(why => why is not null);
+        return WhyNotChangePause(caller, job.Pause)
+            ?? rules.Where(rule => rule.AppliesTo(job.Definition)).Select(rule => WhyNotChangeRule(caller, rule)).FirstOrDefault(why => why is not null);
     }
 
     /// <param name="stored">The current definition. Its values remain allowed, because a caller with more rights may have set them.</param>
     public string? WhyNotPut(Caller caller, JobDefinition job, JobDefinition? stored)
     {
-        if (!caller.IsLimited) return null;
+        if (!caller.IsLimitedToLabels) return null;
         var refused = new List<string>();
         if (job.Priority > Math.Max(MaxPriority, stored?.Priority ?? MaxPriority)) refused.Add($"a priority above {MaxPriority}");
         if (!IgnoreBlackouts && job.IgnoreBlackouts && stored?.IgnoreBlackouts != true) refused.Add("ignoreBlackouts");
-        if (!OwnerEmailDomains.IsEmpty && !Emails(job).Except(Emails(stored), StringComparer.OrdinalIgnoreCase).All(IsInAllowedDomain))
+        if (!OwnerEmailDomains.IsEmpty && !GetOwnerEmails(job).Except(GetOwnerEmails(stored), StringComparer.OrdinalIgnoreCase).All(IsInAllowedDomain))
             refused.Add($"an owner.email other than a plain address at {string.Join(", ", OwnerEmailDomains)}");
         return refused.Count == 0
             ? null
             : $"'{caller.Name}' may not give job '{job.Name}' {string.Join(" or ", refused)} (dcron.auth.limited). Ask an editor who is not limited to labels.";
     }
 
-    private bool IsBoundByAdminPauses(Caller caller) => ProtectAdminPauses && !caller.May(Right.Administer);
+    private bool IsBoundByAdminPauses(Caller caller) => ProtectAdminPauses && !caller.HasRight(Right.Administer);
 
     // Accept only plain addresses: a display name, comment or route could make a mail server see a different domain.
     private bool IsInAllowedDomain(string address) =>
         address.Split('@') is [var local, var domain] && local.All(c => char.IsLetterOrDigit(c) || c is '.' or '_' or '-' or '+' or '\'')
         && OwnerEmailDomains.Contains(domain, StringComparer.OrdinalIgnoreCase);
 
-    private static string[] Emails(JobDefinition? job) =>
+    private static string[] GetOwnerEmails(JobDefinition? job) =>
         job?.Owner.Email.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
-    private static string Protected(string what, string by) =>
-        $"{what} was paused by an administrator ({by}). Ask an administrator to resume it or override the pause (dcron.auth.protect-admin-pauses).";
+    private static string ProtectedPauseMessage(string subject, string by) =>
+        $"{subject} was paused by an administrator ({by}). Ask an administrator to resume it or override the pause (dcron.auth.protect-admin-pauses).";
 }

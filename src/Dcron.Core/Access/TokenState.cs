@@ -11,7 +11,7 @@ public sealed record TokenEntry(ImmutableArray<AccessToken> Kept, ImmutableArray
 /// <summary>All tokens of a cluster at one moment.</summary>
 public sealed class TokenState
 {
-    public const string Unknown = "Unknown token: it belongs to another cluster, or it expired or was revoked more than a week ago. Request a new one.";
+    public const string UnknownTokenMessage = "Unknown token: it belongs to another cluster, or it expired or was revoked more than a week ago. Request a new one.";
 
     public static readonly TokenState Empty = new(ImmutableDictionary<string, AccessToken>.Empty);
 
@@ -24,7 +24,7 @@ public sealed class TokenState
 
     public int Count => byId.Count;
 
-    public TokenEntry Whole => new([.. All], []);
+    public TokenEntry Snapshot => new([.. All], []);
 
     public AccessToken? Find(string? id) => id is null ? null : byId.GetValueOrDefault(id);
 
@@ -32,7 +32,7 @@ public sealed class TokenState
         new(byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token))));
 
     /// <summary>The creator of the caller's token, or of the first token in its chain. Token names are chosen freely, so they do not identify a user. Null unless a non-administrator created the token.</summary>
-    public string? CreatorOf(Caller caller)
+    public string? FindCreator(Caller caller)
     {
         string? creator = null;
         for (var token = Find(caller.TokenId); token is not null; token = Find(token.Parent))
@@ -41,9 +41,9 @@ public sealed class TokenState
     }
 
     /// <summary>Why a previously authenticated caller is no longer valid. Null if they still are.</summary>
-    public string? WhyNot(Caller caller, DateTimeOffset now)
+    public string? WhyNotValid(Caller caller, DateTimeOffset now)
     {
         if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;
-        return Find(caller.TokenId) is { } token ? token.WhyNot(now) : Unknown;
+        return Find(caller.TokenId) is { } token ? token.WhyNotValid(now) : UnknownTokenMessage;
     }
 }

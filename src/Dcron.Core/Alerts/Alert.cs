@@ -100,20 +100,20 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     {
         AlertKind.NodeGone => ClusterIncidents.NodePrefix + Subject,
         AlertKind.Stalled => ClusterIncidents.StallPrefix + Subject,
-        var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.Word(),
+        var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.ToName(),
         _ => Subject,
     };
 
     /// <param name="pattern">A name in which <c>*</c> is a wildcard.</param>
-    internal bool IsNamed(string pattern) =>
+    internal bool MatchesName(string pattern) =>
         FileSystemName.MatchesSimpleExpression(pattern, Subject) || (ShortName.Length > 0 && FileSystemName.MatchesSimpleExpression(pattern, ShortName));
 
-    internal bool Has(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
+    internal bool HasLabels(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
 
-    internal bool HasAudienceOf(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
+    internal bool HasSameAudience(Alert other) => Owner == other.Owner && Labels.SequenceEqual(other.Labels);
 
     /// <summary>Truncates the cause and labels for storage, because a job's labels alone may be megabytes.</summary>
-    internal Alert Shortened()
+    internal Alert TruncateForStorage()
     {
         var room = 2000;
         var beyond = Labels.OrderBy(label => label.Value.Length).Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
@@ -155,16 +155,16 @@ public sealed record AlertEntry
     public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Silences.IsEmpty && Floor is null;
 
     /// <summary>Replaces the entry's alerts with versions that include output. Their firing copies get the cause and node, but no output.</summary>
-    public AlertEntry WithExplained(ImmutableArray<Alert> explained)
+    public AlertEntry WithEnrichedAlerts(ImmutableArray<Alert> enriched)
     {
-        var found = explained.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));
-        Alert Explain(Alert open) => found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
-            ? (open with { Cause = same.Cause, Node = same.Node }).Shortened()
+        var found = enriched.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));
+        Alert Enrich(Alert open) => found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
+            ? (open with { Cause = same.Cause, Node = same.Node }).TruncateForStorage()
             : open;
-        return this with { Alerts = explained, Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Explain)] })] };
+        return this with { Alerts = enriched, Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Enrich)] })] };
     }
 
-    public static AlertEntry Of(IReadOnlyCollection<AlertEntry> parts) => new()
+    public static AlertEntry Merge(IReadOnlyCollection<AlertEntry> parts) => new()
     {
         Watches = [.. parts.SelectMany(part => part.Watches)],
         Forgotten = [.. parts.SelectMany(part => part.Forgotten)],

@@ -40,7 +40,7 @@ public static class AlertControls
         ];
         return (new AlertEntry { Watches = watches }, new AlertsShown { Open = [.. watches.SelectMany(watch => watch.Open).Where(Matches)] });
 
-        bool Matches(Alert alert) => alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.Has(asked.Labels);
+        bool Matches(Alert alert) => alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.HasLabels(asked.Labels);
     }
 
     public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AddSilence asked, DateTimeOffset now)

@@ -14,7 +14,7 @@ public sealed record AlertPolicy(ImmutableArray<AlertChannel> Channels, TimeSpan
 public sealed record AlertChannel(string Name, string Type, int PerHour)
 {
     /// <summary>The entry in <see cref="To"/> that means the job's owner.</summary>
-    public const string OwnerWord = "owner";
+    public const string OwnerKeyword = "owner";
 
     /// <summary>Email recipients.</summary>
     public ImmutableArray<string> To { get; init; } = [];
@@ -34,20 +34,20 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     public QuietHours? Quiet { get; init; }
 
     /// <summary>If false, each alert is sent as a separate message.</summary>
-    public bool Groups { get; init; } = true;
+    public bool GroupsAlerts { get; init; } = true;
 
     /// <summary>The reminder interval for unacknowledged firing alerts. Zero disables reminders.</summary>
     public TimeSpan Repeat { get; init; }
 
     /// <summary>If set, the channel receives the email digest on this schedule instead of alerts.</summary>
-    public Schedule? Letter { get; init; }
+    public Schedule? Digest { get; init; }
 
     /// <summary>A pager's template describes one subject, which identifies the incident. A summary message therefore carries only one job's key.</summary>
-    internal bool IsPager => this is { Type: "http", Groups: false };
+    internal bool IsPager => this is { Type: "http", GroupsAlerts: false };
 
-    public bool Wants(Alert alert)
+    public bool Accepts(Alert alert)
     {
-        if (Letter is not null) return false;
+        if (Digest is not null) return false;
         if (!Kinds.IsEmpty && !alert.Troubles.Any(Kinds.Contains)) return false;
         if (alert.IsAboutJob) return Covers(alert);
 
@@ -59,37 +59,37 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>Whether the alert's job matches this channel's filters.</summary>
     public bool Covers(Alert alert)
     {
-        return (Jobs.IsEmpty || Jobs.Any(alert.IsNamed))
-            && Labels.All(Has) && !ExceptLabels.Any(Has)
-            && (Owners.IsEmpty || Owners.Intersect([alert.Owner.Name, .. EmailsOf(alert.Owner)], StringComparer.OrdinalIgnoreCase).Any());
+        return (Jobs.IsEmpty || Jobs.Any(alert.MatchesName))
+            && Labels.All(HasLabel) && !ExceptLabels.Any(HasLabel)
+            && (Owners.IsEmpty || Owners.Intersect([alert.Owner.Name, .. SplitEmails(alert.Owner)], StringComparer.OrdinalIgnoreCase).Any());
 
-        bool Has(JobLabel label) => alert.Labels.GetValueOrDefault(label.Name) == label.Value;
+        bool HasLabel(JobLabel label) => alert.Labels.GetValueOrDefault(label.Name) == label.Value;
     }
 
     /// <summary>The values for <see cref="Delivery.To"/>. Owners get separate messages, so that they do not see other owners' jobs.</summary>
-    public IEnumerable<string> Recipients(Owner owner)
+    public IEnumerable<string> GetRecipients(Owner owner)
     {
-        var owners = To.Contains(OwnerWord) ? EmailsOf(owner).Except(To, StringComparer.OrdinalIgnoreCase) : [];
-        return To is [OwnerWord] ? owners : owners.Prepend("");
+        var owners = To.Contains(OwnerKeyword) ? SplitEmails(owner).Except(To, StringComparer.OrdinalIgnoreCase) : [];
+        return To is [OwnerKeyword] ? owners : owners.Prepend("");
     }
 
     public string Describe()
     {
         string?[] parts =
         [
-            Letter is not null
-                ? $"email digest, {ScheduleWords.Of(Letter)} ({Letter.TimeZone})"
-                : Listed("alerts of kind ", Kinds.Select(AlertWords.Word)) ?? "all alerts",
-            Listed("jobs ", Jobs), Listed("with ", Labels), Listed("without ", ExceptLabels), Listed("owned by ", Owners), Listed("to ", To),
+            Digest is not null
+                ? $"email digest, {ScheduleWords.Describe(Digest)} ({Digest.TimeZone})"
+                : FormatList("alerts of kind ", Kinds.Select(AlertWords.ToName)) ?? "all alerts",
+            FormatList("jobs ", Jobs), FormatList("with ", Labels), FormatList("without ", ExceptLabels), FormatList("owned by ", Owners), FormatList("to ", To),
             Quiet is null ? null : $"quiet hours {Quiet}",
         ];
         return string.Join("; ", parts.OfType<string>());
 
-        static string? Listed<T>(string before, IEnumerable<T> items) => string.Join(", ", items) is { Length: > 0 } text ? before + text : null;
+        static string? FormatList<T>(string before, IEnumerable<T> items) => string.Join(", ", items) is { Length: > 0 } text ? before + text : null;
     }
 
     // Comma-separated, as in a crontab's MAILTO.
-    private static string[] EmailsOf(Owner owner) => owner.Email.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+    private static string[] SplitEmails(Owner owner) => owner.Email.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }
 
 /// <summary>The daily period during which notifications are delayed.</summary>
@@ -103,7 +103,7 @@ public sealed record QuietHours(TimeOnly From, TimeOnly To, string Zone)
             : null;
 
     /// <summary>The end of the current quiet period, or null outside quiet hours.</summary>
-    public DateTimeOffset? Until(DateTimeOffset now) => DayTime.Last(From, Zone, now) > DayTime.Last(To, Zone, now) ? DayTime.Next(To, Zone, now) : null;
+    public DateTimeOffset? ActiveUntil(DateTimeOffset now) => DayTime.LastOccurrence(From, Zone, now) > DayTime.LastOccurrence(To, Zone, now) ? DayTime.NextOccurrence(To, Zone, now) : null;
 
-    public override string ToString() => $"{DayTime.Text(From)}-{DayTime.Text(To)} {Zone}";
+    public override string ToString() => $"{DayTime.Format(From)}-{DayTime.Format(To)} {Zone}";
 }

@@ -56,41 +56,41 @@ public sealed record AlertsShown
     /// <summary>False if the active scheduler runs a release without silences and acknowledgements.</summary>
     public bool SupportsSilences { get; init; }
 
-    public IEnumerable<Delivery> DeliveriesOf(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
+    public IEnumerable<Delivery> GetDeliveries(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
 
-    public static AlertsShown Of(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
+    public static AlertsShown FromPolicy(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
 
-    public static AlertsShown Of(AlertState book, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
+    public static AlertsShown FromState(AlertState state, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
     {
-        var open = book.Watches.Values.SelectMany(watch => watch.Open).Where(Fits).ToList();
-        var alerts = book.Alerts.Values.Where(a => Fits(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)).ToList();
+        var open = state.Watches.Values.SelectMany(watch => watch.Open).Where(MatchesQuery).ToList();
+        var alerts = state.Alerts.Values.Where(a => MatchesQuery(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)).ToList();
         ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxShown)).Reverse()];
         var ids = page.Select(alert => alert.Id).ToHashSet();
-        var waits = Dispatch.Turns(book, policy, now).ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
-        return Of(policy) with
+        var waits = Dispatch.GetNextDeliveries(state, policy, now).ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
+        return FromPolicy(policy) with
         {
             Open =
             [
                 .. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)
-                    .Select(alert => alert with { Cause = AlertWords.CurrentCause(alert), SilencedUntil = book.SilenceOf(alert, now)?.Until }),
+                    .Select(alert => alert with { Cause = AlertWords.CurrentCause(alert), SilencedUntil = state.FindSilence(alert, now)?.Until }),
             ],
-            Silences = book.ActiveSilences(asked.Labels, now),
+            Silences = state.ActiveSilences(asked.Labels, now),
             SupportsSilences = true,
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,
-            Deliveries = [.. book.Deliveries.Values.Reverse().Take(2 * AlertState.DeliveriesKept).Select(Show)],
+            Deliveries = [.. state.Deliveries.Values.Reverse().Take(2 * AlertState.DeliveriesKept).Select(ForDisplay)],
         };
 
-        bool Fits(Alert alert) =>
-            (asked.Job.Length == 0 || alert.Job == asked.Job) && alert.Has(asked.Labels)
+        bool MatchesQuery(Alert alert) =>
+            (asked.Job.Length == 0 || alert.Job == asked.Job) && alert.HasLabels(asked.Labels)
             && SearchableTexts(alert).Any(text => text.Contains(asked.Search, StringComparison.OrdinalIgnoreCase));
 
         // The cause of a skip can name upstream jobs, which a limited caller must not find by searching.
         string[] SearchableTexts(Alert alert) =>
-            [alert.Subject, alert.Kind.Word(), alert.Kind == AlertKind.Skipped && !asked.Labels.IsEmpty ? "" : alert.Cause];
+            [alert.Subject, alert.Kind.ToName(), alert.Kind == AlertKind.Skipped && !asked.Labels.IsEmpty ? "" : alert.Cause];
 
-        Delivery Show(Delivery delivery)
+        Delivery ForDisplay(Delivery delivery)
         {
             var isFirstAttempt = delivery is { State: DeliveryState.Sending, Detail: "" };
             string[] details =

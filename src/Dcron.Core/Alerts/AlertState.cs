@@ -31,7 +31,7 @@ public sealed class AlertState(string origin)
     /// <summary>Includes expired silences.</summary>
     internal ImmutableDictionary<string, Silence> Silences { get; private set; } = ImmutableDictionary<string, Silence>.Empty;
 
-    public AlertEntry Whole => new()
+    public AlertEntry Snapshot => new()
     {
         Watches = [.. Watches.Values],
         Alerts = [.. alerts.Values],
@@ -40,14 +40,14 @@ public sealed class AlertState(string origin)
         Floor = Floor,
     };
 
-    public AlertMessage MessageOf(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
+    public AlertMessage GetMessage(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
 
     public void Apply(AlertEntry entry)
     {
         Watches = Watches.RemoveRange(entry.Forgotten).SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
         Silences = Silences.RemoveRange(entry.Forgotten).SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.Key, silence)));
-        foreach (var alert in entry.Alerts) alerts[Counted(alert.Id)] = alert;
-        foreach (var delivery in entry.Deliveries) deliveries[Counted(delivery.Id)] = delivery;
+        foreach (var alert in entry.Alerts) alerts[TrackId(alert.Id)] = alert;
+        foreach (var delivery in entry.Deliveries) deliveries[TrackId(delivery.Id)] = delivery;
         foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn)) deliveries.Remove(withdrawn.Id);
         if (entry.Floor is { } floor)
         {
@@ -65,20 +65,20 @@ public sealed class AlertState(string origin)
         [.. Silences.Values.Where(silence => silence.Until > now && silence.IsWithin(labels)).OrderBy(silence => silence.Until).ThenBy(s => s.CreatedAt)];
 
     /// <summary>The longest-lasting silence that covers the alert, or null.</summary>
-    internal Silence? SilenceOf(Alert alert, DateTimeOffset now) =>
+    internal Silence? FindSilence(Alert alert, DateTimeOffset now) =>
         Silences.IsEmpty ? null : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
 
     /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
-    internal bool HasTrigger(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
+    internal bool ReportsProblem(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
 
     /// <summary>Creates an ID generator for one entry. Its IDs sort after all existing ones, even if the clock was set back.</summary>
-    internal Func<string> NewIds(DateTimeOffset now)
+    internal Func<string> CreateIdGenerator(DateTimeOffset now)
     {
         var last = Math.Max(counter, now.ToUnixTimeMilliseconds() * 1000);
-        return () => $"{++last:x14}{(ushort)StableHash.Of(origin):x4}";
+        return () => $"{++last:x14}{(ushort)StableHash.Compute(origin):x4}";
     }
 
-    private string Counted(string id)
+    private string TrackId(string id)
     {
         counter = Math.Max(counter, long.Parse(id.AsSpan(0, CounterDigits), NumberStyles.HexNumber, CultureInfo.InvariantCulture));
         return id;

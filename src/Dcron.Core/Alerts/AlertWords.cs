@@ -10,20 +10,20 @@ public static class AlertWords
     private const int MaxOutput = 1500;
 
     /// <summary>The kinds that can fire and resolve.</summary>
-    public static readonly ImmutableArray<AlertKind> Troubles = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
+    public static readonly ImmutableArray<AlertKind> IncidentKinds = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
 
-    private static readonly Dictionary<string, AlertKind> ByWord = Troubles.ToDictionary(Word);
+    private static readonly Dictionary<string, AlertKind> KindsByName = IncidentKinds.ToDictionary(ToName);
 
     /// <summary>The kebab-case name, such as <c>too-long</c>.</summary>
-    public static string Word(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
+    public static string ToName(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
 
-    /// <summary>The inverse of <see cref="Word(AlertKind)"/>. A kind from a later release is treated as a failure.</summary>
-    public static AlertKind KindOf(string word) => ByWord.GetValueOrDefault(word, AlertKind.Failed);
+    /// <summary>The inverse of <see cref="ToName(AlertKind)"/>. A kind from a later release is treated as a failure.</summary>
+    public static AlertKind ParseKind(string word) => KindsByName.GetValueOrDefault(word, AlertKind.Failed);
 
     /// <summary>Whether the kind concerns the timing of runs rather than their outcome.</summary>
     public static bool IsSlaBreach(this AlertKind kind) => kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
 
-    public static string Word(this DeliveryState state) => state.ToString().ToLowerInvariant();
+    public static string ToName(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
     public static string Headline(Alert alert) => Headline(alert, 1);
 
@@ -77,12 +77,12 @@ public static class AlertWords
         delivery with { Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted) };
 
     /// <summary>Groups alerts that differ only in their subject, ordered by kind. Each subject's alerts stay chronological, so that its last one is current.</summary>
-    public static List<List<Alert>> ByReason(IEnumerable<Alert> alerts) =>
+    public static List<List<Alert>> GroupByReason(IEnumerable<Alert> alerts) =>
     [
         .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
            from turn in ofSubject.Index()
            orderby turn.Index, turn.Item.Kind
-           group turn.Item by (turn.Index, Headline(turn.Item, 2), ReasonOf(turn.Item)) into same
+           group turn.Item by (turn.Index, Headline(turn.Item, 2), GetGroupingKey(turn.Item)) into same
            select same.ToList(),
     ];
 
@@ -90,7 +90,7 @@ public static class AlertWords
     /// <param name="lines">If 0, no output may leave the cluster.</param>
     public static Alert WithOutput(Alert alert, string output, int lines, bool findsCause)
     {
-        var error = alert.Kind == AlertKind.Failed && lines > 0 && findsCause ? OutputLines.Cause(OutputLines.Of(output)) : null;
+        var error = alert.Kind == AlertKind.Failed && lines > 0 && findsCause ? OutputLines.FindCause(OutputLines.Split(output)) : null;
         return alert with { Output = LastLines(output, lines), Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}" };
     }
 
@@ -107,21 +107,21 @@ public static class AlertWords
         static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
     }
 
-    internal static string Rounded(TimeSpan length) => DurationText.Format(
+    internal static string FormatDuration(TimeSpan length) => DurationText.Format(
         length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));
 
     /// <summary>The cause text of a recovery. Unlike an SLA breach, it omits fractions of a second.</summary>
-    internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
+    internal static string FormatRecoveryCause(TimeSpan firing) => $"after {FormatDuration(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
     /// <summary>The displayed cause of a firing alert. It explains why the alert still fires after the job has recovered.</summary>
     public static string CurrentCause(Alert firing) => firing.ClearedAt is { } at
         ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
         : firing.Cause;
 
-    private static bool IsMark(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
+    private static bool IsMarkedSucceeded(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
 
     // Ignores times and counts, which vary between jobs with the same cause, but keeps exit codes.
-    private static string ReasonOf(Alert alert) => (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMark(alert)) || alert.Subject.Length == 0
+    private static string GetGroupingKey(Alert alert) => (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMarkedSucceeded(alert)) || alert.Subject.Length == 0
         ? ""
-        : OutputLines.Shape(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
+        : OutputLines.ToGroupingKey(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
 }

@@ -4,38 +4,38 @@ namespace Dcron.Core.Alerts;
 public static class Dispatch
 {
     /// <summary>How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it within a minute.</summary>
-    internal static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(40);
+    internal static readonly TimeSpan MaxProblemWait = TimeSpan.FromSeconds(40);
 
     // The number of messages that a channel can send in a burst before its rate limit applies.
     private const int Burst = 10;
 
     // While alerts keep arriving, a message waits at most this many times the group wait.
-    private const int LongestGathering = 6;
+    private const int MaxGroupWaitFactor = 6;
 
     // Limited because mail servers reject clients that open many connections.
-    private const int AtOnce = 4;
+    private const int MaxInFlightPerChannel = 4;
 
-    private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan MaxRetryDelay = TimeSpan.FromMinutes(5);
 
     // One mistaken header must not silence a pager for a day.
-    private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromHours(1);
+    private static readonly TimeSpan MaxRetryAfter = TimeSpan.FromHours(1);
 
     /// <summary>The deliveries to attempt now, updated to the sending state.</summary>
-    /// <param name="underWay">The IDs of deliveries that are already being sent.</param>
-    public static AlertEntry Due(AlertState book, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now) => new()
+    /// <param name="inFlight">The IDs of deliveries that are already being sent.</param>
+    public static AlertEntry StartDueDeliveries(AlertState state, AlertPolicy policy, IReadOnlySet<string> inFlight, DateTimeOffset now) => new()
     {
         Deliveries =
         [
-            .. from turn in Turns(book, policy, now)
-               where turn.At <= now && !underWay.Contains(turn.Delivery.Id)
+            .. from turn in GetNextDeliveries(state, policy, now)
+               where turn.At <= now && !inFlight.Contains(turn.Delivery.Id)
                group turn.Delivery by turn.Delivery.Channel into channel
-               from next in channel.Take(AtOnce - underWay.Count(id => book.Deliveries[id].Channel == channel.Key))
+               from next in channel.Take(MaxInFlightPerChannel - inFlight.Count(id => state.Deliveries[id].Channel == channel.Key))
                select next with { State = DeliveryState.Sending, Tries = next.Tries + 1, FirstTriedAt = next.FirstTriedAt ?? now, ChangedAt = now },
         ],
     };
 
     /// <summary>The attempted delivery with its result, followed by a new one for each deferred recipient.</summary>
-    public static AlertEntry Settle(AlertState book, Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry RecordResult(AlertState state, Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
     {
         var givenUp = receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
         var settled = tried with
@@ -43,9 +43,9 @@ public static class Dispatch
             State = givenUp ? DeliveryState.Failed : receipt.State,
             Detail = Excerpt.Head(receipt.Detail, 300),
             ChangedAt = now,
-            RetryAt = now + (receipt.RetryAfter > LongestRetryAfter ? LongestRetryAfter : receipt.RetryAfter),
+            RetryAt = now + (receipt.RetryAfter > MaxRetryAfter ? MaxRetryAfter : receipt.RetryAfter),
         };
-        var newId = book.NewIds(now);
+        var newId = state.CreateIdGenerator(now);
         var retries = receipt.Deferred.Select(to => new Delivery(newId(), tried.Channel, to, tried.CreatedAt)
         {
             Alerts = tried.Alerts,
@@ -59,60 +59,60 @@ public static class Dispatch
     }
 
     /// <summary>Each receiver's next message, with its earliest send time and the reason for any delay.</summary>
-    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now)
+    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> GetNextDeliveries(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
-        foreach (var queue in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To)))
+        foreach (var queue in state.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To)))
         {
             var pending = queue.Where(d => !d.IsOver).OrderBy(SendOrder).ToList();
             if (pending.Count == 0) continue;
-            var blocksProblem = pending.Skip(1).Any(d => IsNews(book, d));
-            var longest = Holds(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
+            var blocksProblem = pending.Skip(1).Any(d => IsNewProblem(state, d));
+            var longest = GetDelays(pending[0], queue, blocksProblem, policy, now).MaxBy(hold => hold.Until);
             yield return (pending[0], longest.Until, longest.Why);
         }
 
         int SendOrder(Delivery delivery)
         {
             if (delivery.State == DeliveryState.Sending) return 0;
-            return IsNews(book, delivery) ? 1 : 2;
+            return IsNewProblem(state, delivery) ? 1 : 2;
         }
     }
 
-    /// <summary>The number of notifications that the rate limit allows within <see cref="LongestWait"/>. At least one.</summary>
-    internal static int Capacity(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now)
+    /// <summary>The number of notifications that the rate limit allows within <see cref="MaxProblemWait"/>. At least one.</summary>
+    internal static int Capacity(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now)
     {
-        var first = Instants.Later(AllowedAt(line, channel, now), now - BurstOf(channel));
-        return 1 + (int)Math.Max(0, (now + LongestWait - first) / IntervalOf(channel));
+        var first = Instants.Later(NextAllowedByRateLimit(queue, channel, now), now - GetBurstWindow(channel));
+        return 1 + (int)Math.Max(0, (now + MaxProblemWait - first) / GetSendInterval(channel));
     }
 
     // Reminders get no priority, or they could exhaust the rate limit forever and starve recoveries.
-    private static bool IsNews(AlertState book, Delivery delivery) => !delivery.IsReminder && book.HasTrigger(delivery);
+    private static bool IsNewProblem(AlertState state, Delivery delivery) => !delivery.IsReminder && state.ReportsProblem(delivery);
 
-    private static IEnumerable<(DateTimeOffset Until, string Why)> Holds(
-        Delivery next, IEnumerable<Delivery> line, bool blocksProblem, AlertPolicy policy, DateTimeOffset now)
+    private static IEnumerable<(DateTimeOffset Until, string Why)> GetDelays(
+        Delivery next, IEnumerable<Delivery> queue, bool blocksProblem, AlertPolicy policy, DateTimeOffset now)
     {
         yield return (now, "");
         if (next.IsTest || policy.Find(next.Channel) is not { } channel) yield break;
-        if (channel.Quiet?.Until(now) is { } morning) yield return (morning, "held by quiet hours");
+        if (channel.Quiet?.ActiveUntil(now) is { } morning) yield return (morning, "held by quiet hours");
         // The clock was set back.
         if (next.ChangedAt > now) yield break;
-        if (line.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked) yield return (asked, "held by the receiver's Retry-After");
+        if (queue.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked) yield return (asked, "held by the receiver's Retry-After");
         if (next.State == DeliveryState.Sending)
         {
-            var longest = blocksProblem ? LongestWait : LongestDelay;
+            var longest = blocksProblem ? MaxProblemWait : MaxRetryDelay;
             yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)), "waiting to retry");
             yield break;
         }
 
-        if (channel is { Groups: true, Letter: null })
-            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (LongestGathering * policy.GroupWait)), "grouping alerts");
-        yield return (AllowedAt(line, channel, now), $"held by the rate limit of {channel.PerHour} per hour");
+        if (channel is { GroupsAlerts: true, Digest: null })
+            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (MaxGroupWaitFactor * policy.GroupWait)), "grouping alerts");
+        yield return (NextAllowedByRateLimit(queue, channel, now), $"held by the rate limit of {channel.PerHour} per hour");
     }
 
-    private static DateTimeOffset AllowedAt(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now) =>
-        line.Select(d => d.FirstTriedAt).OfType<DateTimeOffset>().Where(tried => tried <= now).Order()
-            .Aggregate(DateTimeOffset.UnixEpoch, (drained, tried) => Instants.Later(drained, tried) + IntervalOf(channel)) - BurstOf(channel);
+    private static DateTimeOffset NextAllowedByRateLimit(IEnumerable<Delivery> queue, AlertChannel channel, DateTimeOffset now) =>
+        queue.Select(d => d.FirstTriedAt).OfType<DateTimeOffset>().Where(tried => tried <= now).Order()
+            .Aggregate(DateTimeOffset.UnixEpoch, (drained, tried) => Instants.Later(drained, tried) + GetSendInterval(channel)) - GetBurstWindow(channel);
 
-    private static TimeSpan IntervalOf(AlertChannel channel) => TimeSpan.FromHours(1) / channel.PerHour;
+    private static TimeSpan GetSendInterval(AlertChannel channel) => TimeSpan.FromHours(1) / channel.PerHour;
 
-    private static TimeSpan BurstOf(AlertChannel channel) => (Math.Min(Burst, channel.PerHour) - 1) * IntervalOf(channel);
+    private static TimeSpan GetBurstWindow(AlertChannel channel) => (Math.Min(Burst, channel.PerHour) - 1) * GetSendInterval(channel);
 }

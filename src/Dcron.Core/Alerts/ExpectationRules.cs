@@ -9,24 +9,24 @@ namespace Dcron.Core.Alerts;
 public static class ExpectationRules
 {
     /// <summary>The typical duration is the median of at most this many successful runs.</summary>
-    public const int LearntFrom = 20;
+    public const int MaxBaselineRuns = 20;
 
-    private const int LearntAfter = 5;
+    private const int MinBaselineRuns = 5;
 
     // Smaller deviations are ignored: a two-second job that takes five only indicates a busy machine.
-    private static readonly TimeSpan Noise = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan DurationTolerance = TimeSpan.FromSeconds(30);
 
     /// <summary>The most recent deadline that has passed. Null if the job has no deadline.</summary>
-    public static DateTimeOffset? Deadline(JobDefinition job, DateTimeOffset now)
+    public static DateTimeOffset? FindLastDeadline(JobDefinition job, DateTimeOffset now)
     {
         if (job.Expect.DoneBy is not { } time) return null;
-        var (at, zone) = (DayTime.Last(time, ZoneOf(job), now), TimeZones.Find(ZoneOf(job)) ?? TimeZoneInfo.Utc);
+        var (at, zone) = (DayTime.LastOccurrence(time, GetDeadlineZone(job), now), TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc);
         var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
         if (zone.GetUtcOffset(at) <= offsetBefore) return at;
 
         // A daylight saving jump skipped or landed on the deadline. Use the earlier offset, so that the run has as much time as on other days.
         var postponed = at + (time - TimeOnly.FromDateTime(at.UtcDateTime + offsetBefore));
-        return postponed <= now ? postponed : Deadline(job, at.AddSeconds(-1));
+        return postponed <= now ? postponed : FindLastDeadline(job, at.AddSeconds(-1));
     }
 
     /// <summary>Whether the job's deadline takes its time zone from its upstream jobs.</summary>
@@ -39,28 +39,28 @@ public static class ExpectationRules
 
     /// <summary>The last due time in the day before a deadline. A dependent job uses those of its upstream jobs. Null if nothing was due.</summary>
     /// <param name="upstream">All direct and indirect upstream jobs.</param>
-    public static DateTimeOffset? Owed(JobAlertFacts job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobAlertFacts> upstream)
+    public static DateTimeOffset? FindRequiredDueTime(JobAlertFacts job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobAlertFacts> upstream)
     {
         var through = deadline.AddSeconds(-1);
-        var after = Instants.Later(Deadline(job.Definition, through)!.Value.AddSeconds(-1), job.CreatedAt);
+        var after = Instants.Later(FindLastDeadline(job.Definition, through)!.Value.AddSeconds(-1), job.CreatedAt);
         var found = new Dictionary<JobId, DateTimeOffset?>();
-        return after < through ? DueOf(job) : null;
+        return after < through ? FindDueTime(job) : null;
 
-        DateTimeOffset? DueOf(JobAlertFacts? step)
+        DateTimeOffset? FindDueTime(JobAlertFacts? step)
         {
             if (step is null or { IsPaused: true } or { Definition.Schedule: AfterSchedule { On: AfterOn.Failure } }) return null;
             if (!found.TryAdd(step.Name, null)) return found[step.Name];
             var definition = step.Definition;
             if (definition.Schedule is not AfterSchedule join)
-                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? Actual(step, last) : null;
-            var parents = join.Jobs.Select(parent => DueOf(upstream.GetValueOrDefault(parent))).ToList();
+                return found[step.Name] = DueTimes.LatestRunnable(definition, after, through, 1) is [var last] ? FindActualDueTime(step, last) : null;
+            var parents = join.Jobs.Select(parent => FindDueTime(upstream.GetValueOrDefault(parent))).ToList();
             var due = join.Join == AfterJoin.Any ? parents.Max() : parents.Contains(null) ? null : parents.Min();
             var counts = due is { } at && definition.WhyExcluded(at) is null && !(at < definition.StartsAt) && !(at >= definition.ExpiresAt);
             return found[step.Name] = counts ? due : null;
         }
 
         // Before an edit the job may have had another schedule, so only its executions show when it was due.
-        DateTimeOffset? Actual(JobAlertFacts step, DateTimeOffset due) => due > step.UpdatedAt
+        DateTimeOffset? FindActualDueTime(JobAlertFacts step, DateTimeOffset due) => due > step.UpdatedAt
             ? AfterCooldown(step, due)
             : step.Last.Select(end => end.Execution).Where(id => string.IsNullOrEmpty(id.Suffix)).Select(id => id.Due).Concat(step.OpenDueTimes)
                 .Where(at => at > after && at <= through).Max(at => (DateTimeOffset?)at);
@@ -76,7 +76,7 @@ public static class ExpectationRules
     }
 
     /// <summary>False if the alert kind belongs to an SLA that the job does not have.</summary>
-    internal static bool Holds(Expectations expect, AlertKind kind) => kind switch
+    internal static bool IsApplicable(Expectations expect, AlertKind kind) => kind switch
     {
         AlertKind.Overdue => expect.DoneBy is not null,
         AlertKind.Late => expect.StartsWithin is not null,
@@ -87,47 +87,47 @@ public static class ExpectationRules
 
     internal static string? WhyOverdue(JobAlertFacts job)
     {
-        if (job.Owed is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
+        if (job.RequiredDueTime is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
         // Later results may have pushed the success out of the retained list.
-        if (job.Last.Length == JobState.LastKept && job.Last[^1].Execution.Due > due) return null;
-        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.Of(job.Name, ended.Outcome).Text : "it has not finished";
-        return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Text(job.Definition.Expect.DoneBy!.Value)} {ZoneOf(job.Definition)}; {state}";
+        if (job.Last.Length == JobState.MaxLastOutcomes && job.Last[^1].Execution.Due > due) return null;
+        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.FromUpstreamOutcome(job.Name, ended.Outcome).Text : "it has not finished";
+        return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Format(job.Definition.Expect.DoneBy!.Value)} {GetDeadlineZone(job.Definition)}; {state}";
     }
 
     /// <summary>For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.</summary>
-    internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> Verdicts(JobAlertFacts job)
+    internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> EvaluateRuns(JobAlertFacts job)
     {
         var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());
         if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)
         {
-            var what = start.Length is null ? "it has not started" : $"it started {Rounded(start.Delay!.Value)} late";
-            yield return (AlertKind.Late, start, start.Delay > within ? $"{what}; expected to start within {Rounded(within)}" : null);
+            var what = start.Length is null ? "it has not started" : $"it started {FormatDuration(start.Delay!.Value)} late";
+            yield return (AlertKind.Late, start, start.Delay > within ? $"{what}; expected to start within {FormatDuration(within)}" : null);
         }
 
         if (expect.RunsAtMost is { } most && runs.Find(run => run.Outcome == Outcome.Succeeded || IsLong(run)) is { } slow)
-            yield return (AlertKind.TooLong, slow, IsLong(slow) ? Took(slow, most, "at most") : null);
+            yield return (AlertKind.TooLong, slow, IsLong(slow) ? DescribeDuration(slow, most, "at most") : null);
         if (expect.RunsAtLeast is { } least && runs.Find(run => run.Outcome == Outcome.Succeeded) is { } fast)
-            yield return (AlertKind.TooShort, fast, IsShort(fast) ? Took(fast, least, "at least") : null);
+            yield return (AlertKind.TooShort, fast, IsShort(fast) ? DescribeDuration(fast, least, "at least") : null);
 
         bool IsLong(RunTimes run) => expect.RunsAtMost!.Fixed is { } bound
             ? run.Length > bound
-            : run.Length > Noise && Usual(runs, run) is { } usual && run.Length > 2 * usual && run.Length > usual + Noise;
+            : run.Length > DurationTolerance && GetTypicalDuration(runs, run) is { } usual && run.Length > 2 * usual && run.Length > usual + DurationTolerance;
 
         bool IsShort(RunTimes run) => expect.RunsAtLeast!.Fixed is { } bound
             ? run.Length < bound
-            : Usual(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - Noise;
+            : GetTypicalDuration(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - DurationTolerance;
 
-        string Took(RunTimes run, RunLength bound, string side) =>
-            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {Rounded(run.Length!.Value)}; "
-            + (bound.Fixed is null ? $"the typical duration is {Rounded(Usual(runs, run)!.Value)}" : $"expected {side} {bound}");
+        string DescribeDuration(RunTimes run, RunLength bound, string side) =>
+            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {FormatDuration(run.Length!.Value)}; "
+            + (bound.Fixed is null ? $"the typical duration is {FormatDuration(GetTypicalDuration(runs, run)!.Value)}" : $"expected {side} {bound}");
     }
 
-    private static TimeSpan? Usual(List<RunTimes> latestFirst, RunTimes before)
+    private static TimeSpan? GetTypicalDuration(List<RunTimes> latestFirst, RunTimes before)
     {
         var earlier = latestFirst.Where(run => run is { Outcome: Outcome.Succeeded, Length: not null } && run.SeenAt < before.SeenAt);
-        var lengths = earlier.Take(LearntFrom).Select(run => run.Length).Order().ToList();
-        return lengths.Count < LearntAfter ? null : lengths[lengths.Count / 2];
+        var lengths = earlier.Take(MaxBaselineRuns).Select(run => run.Length).Order().ToList();
+        return lengths.Count < MinBaselineRuns ? null : lengths[lengths.Count / 2];
     }
 
-    private static string ZoneOf(JobDefinition job) => job.Expect.TimeZone ?? job.Schedule.TimeZone ?? "UTC";
+    private static string GetDeadlineZone(JobDefinition job) => job.Expect.TimeZone ?? job.Schedule.TimeZone ?? "UTC";
 }

@@ -9,7 +9,7 @@ namespace Dcron.Core.Alerts;
 /// <param name="Last">As in <see cref="JobState.Last"/>.</param>
 public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt, ImmutableArray<LastOutcome> Last)
 {
-    private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(30);
 
     /// <inheritdoc cref="Alert.ShortName"/>
     public string ShortName { get; init; } = "";
@@ -27,7 +27,7 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>Whether enough executions in a row have failed for an alert.</summary>
     public bool ReachesThreshold { get; init; } = true;
 
-    /// <summary>Input for the <see cref="DurationRecord"/>. Null if the job has its own limit, or its runs are unknown.</summary>
+    /// <summary>Input for the <see cref="DefaultDurationLimit"/>. Null if the job has its own limit, or its runs are unknown.</summary>
     public Durations? Durations { get; init; }
 
     /// <summary>As in <see cref="JobView.Problem"/>.</summary>
@@ -39,13 +39,13 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     public ImmutableArray<string> Downstream { get; init; } = [];
 
     /// <summary>Failures since the last evaluation, which may be missing from <see cref="Last"/>.</summary>
-    public ImmutableArray<Setback> Setbacks { get; init; } = [];
+    public ImmutableArray<RunFailure> RecentFailures { get; init; } = [];
 
     /// <summary>The unfinished runs and the latest finished ones. Empty if they are not known for certain.</summary>
     public ImmutableArray<RunTimes> Runs { get; init; } = [];
 
     /// <summary>The due time that had to finish by the last <see cref="Expectations.DoneBy"/>, or null if there is none.</summary>
-    public DateTimeOffset? Owed { get; init; }
+    public DateTimeOffset? RequiredDueTime { get; init; }
 
     /// <summary>For an unpaused per-node crontab line, the first due time that its node has not reported.</summary>
     public DateTimeOffset? FirstUnreported { get; init; }
@@ -53,40 +53,40 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     public JobId Name => Definition.Name;
 
     /// <summary>Set if the job was failing when it was deleted, and has no result since it was restored.</summary>
-    public Setback? RestoredFailure => Setback.LatestVerdict(Last) is { } end && end.At < CreatedAt ? Setback.Of(end) : null;
+    public RunFailure? RestoredFailure => RunFailure.FindLatestConclusive(Last) is { } end && end.At < CreatedAt ? RunFailure.FromOutcome(end) : null;
 
     /// <summary>True if the node has reported only part of its runs from an outage, so <see cref="Last"/> may be outdated.</summary>
-    public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > ReportWithin && !Last.Any(end => now - end.At <= ReportWithin);
+    public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > MaxReportDelay && !Last.Any(end => now - end.At <= MaxReportDelay);
 }
 
 /// <summary>A due time that failed, was lost or was skipped unintentionally.</summary>
 /// <param name="IsExecution">False if the due time was skipped before it had an execution.</param>
-public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
+public sealed record RunFailure(AlertKind Kind, LastOutcome Result, bool IsExecution = true)
 {
     /// <summary>Set only for a skip.</summary>
     public MissReason Reason { get; init; }
 
-    public string Cause => StoredReason.WithoutDependencyPrefix(End.Reason);
+    public string Cause => StoredReason.WithoutDependencyPrefix(Result.Reason);
 
-    public static Setback? Of(LastOutcome end) => end.Outcome switch
+    public static RunFailure? FromOutcome(LastOutcome end) => end.Outcome switch
     {
-        Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
-        Outcome.Lost => new Setback(AlertKind.Lost, end),
+        Outcome.Failed or Outcome.TimedOut => new RunFailure(AlertKind.Failed, end),
+        Outcome.Lost => new RunFailure(AlertKind.Lost, end),
         Outcome.Skipped when StoredReason.Classify(end.Reason) is var reason && !reason.IsIntended() =>
-            new Setback(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end) { Reason = reason },
+            new RunFailure(reason == MissReason.NoNode ? AlertKind.NoNode : AlertKind.Skipped, end) { Reason = reason },
         _ => null,
     };
 
     /// <summary>The latest success or failure. A kill or an intended skip does not show whether the job works.</summary>
-    public static LastOutcome? LatestVerdict(ImmutableArray<LastOutcome> last) =>
-        last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || Of(end) is not null);
+    public static LastOutcome? FindLatestConclusive(ImmutableArray<LastOutcome> last) =>
+        last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || FromOutcome(end) is not null);
 
-    public static Setback? Of(JobEvent e) => e switch
+    public static RunFailure? FromEvent(JobEvent e) => e switch
     {
-        JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => Of(new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)),
-        JobEvent.JoinSkipped { IsExecution: true, Again: false } x => Of(new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)),
+        JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => FromOutcome(new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)),
+        JobEvent.JoinSkipped { IsExecution: true, Again: false } x => FromOutcome(new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)),
         JobEvent.DueTimesSkipped { Unintended: true } x
-            when Of(new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)) is { } skip => skip with { IsExecution = false },
+            when FromOutcome(new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)) is { } skip => skip with { IsExecution = false },
         _ => null,
     };
 }
@@ -99,18 +99,18 @@ public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution =
 public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay, TimeSpan? Length, DateTimeOffset SeenAt)
 {
     // Starts and results are reported with a short delay.
-    private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan MaxReportDelay = TimeSpan.FromSeconds(2);
 
-    public static RunTimes Of(ExecutionView run, JobDefinition job, DateTimeOffset now)
+    public static RunTimes FromExecution(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
         // An awaited attempt may have started or finished without a report.
-        DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - ReportWithin : null;
+        DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - MaxReportDelay : null;
         var wanted = run.Trigger switch
         {
             // The first node's offset is not a delay. A start planned beyond the jitter, as for a catch-up, is late by the excess.
             Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets =>
                 Instants.Earliest(run.Attempts.Min(attempt => attempt.StartAt), run.Id.Due + job.Jitter),
-            Trigger.Schedule or Trigger.CatchUp => job.StartOf(run.Id.Due),
+            Trigger.Schedule or Trigger.CatchUp => job.GetPlannedStart(run.Id.Due),
             Trigger.Backfill => null,
             _ => run.Attempts.Min(attempt => attempt.StartAt ?? attempt.PlannedAt),
         };

@@ -19,38 +19,38 @@ public sealed class JobIncidents
 
     private TimeSpan Damping => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
 
-    private RunTimes? Overlong => job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
+    private RunTimes? OverlongRun => job.Runs.FirstOrDefault(run => run.Outcome is null && WhyOverlong(run) is not null);
 
     /// <summary>Closes the alerts of a job that no longer exists.</summary>
-    public static AlertEntry Deleted(Watch watch, DateTimeOffset now) =>
-        new() { Forgotten = [watch.Key], Alerts = watch.Open.IsEmpty ? [] : [Closing([.. watch.Open], JobDeleted, now)] };
+    public static AlertEntry CloseForDeletedJob(Watch watch, DateTimeOffset now) =>
+        new() { Forgotten = [watch.Key], Alerts = watch.Open.IsEmpty ? [] : [CreateClosingAlert([.. watch.Open], JobDeleted, now)] };
 
     /// <param name="known">The job's stored watch, or null if it has had no recent alerts.</param>
     /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
-    public static AlertEntry Judge(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
+    public static AlertEntry Evaluate(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
         // The latest result of a per-node crontab line may arrive long after the floor has passed it.
         if (job.Definition.IsLocal) floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
-        var troubles = new JobIncidents(job, known, now);
-        troubles.Close(alert => alert.At < job.CreatedAt, JobDeleted);
-        troubles.Close(alert => !ExpectationRules.Holds(job.Definition.Expect, alert.Kind) && !DurationRecord.Raised(alert), "its SLA was removed");
-        troubles.ForgetTheFuture();
-        troubles.FollowLabels();
-        var seen = Instants.Later(troubles.watch.Seen, floor);
-        troubles.InheritFailure();
-        troubles.JudgeProblem();
-        if (!job.IsCatchingUp(now)) troubles.JudgeEnds(seen);
-        troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor));
-        troubles.JudgePause();
-        troubles.ResolveDamped();
-        return troubles.watch == known ? new AlertEntry() : new AlertEntry { Watches = [troubles.watch], Alerts = [.. troubles.raised] };
+        var incidents = new JobIncidents(job, known, now);
+        incidents.Close(alert => alert.At < job.CreatedAt, JobDeleted);
+        incidents.Close(alert => !ExpectationRules.IsApplicable(job.Definition.Expect, alert.Kind) && !DefaultDurationLimit.IsSourceOf(alert), "its SLA was removed");
+        incidents.DiscardFutureState();
+        incidents.SyncLabelsAndOwner();
+        var seen = Instants.Later(incidents.watch.Seen, floor);
+        incidents.RaiseRestoredFailure();
+        incidents.EvaluateProblem();
+        if (!job.IsCatchingUp(now)) incidents.EvaluateResults(seen);
+        incidents.EvaluateSla(Instants.Later(job.UpdatedAt, floor));
+        incidents.EvaluatePause();
+        incidents.ResolveDamped();
+        return incidents.watch == known ? new AlertEntry() : new AlertEntry { Watches = [incidents.watch], Alerts = [.. incidents.raised] };
     }
 
-    private string? WhyOverlong(RunTimes run) => DurationRecord.WhyExceeded(job.Definition, job.Durations, run.Length, now);
+    private string? WhyOverlong(RunTimes run) => DefaultDurationLimit.WhyExceeded(job.Definition, job.Durations, run.Length, now);
 
     // A watch evaluated while the clock was far ahead would hide every result until that time.
-    private void ForgetTheFuture()
+    private void DiscardFutureState()
     {
         if (job.Last.Any(end => ClockResets.IsAhead(end.At, now))) return;
         Close(alert => ClockResets.IsAhead(alert.At, now), "the clock was set back");
@@ -58,16 +58,16 @@ public sealed class JobIncidents
     }
 
     // Labels and owner determine who sees an alert, and reminders go to the channels that currently match them.
-    private void FollowLabels()
+    private void SyncLabelsAndOwner()
     {
         foreach (var open in watch.Open)
         {
-            var current = (open with { Labels = job.Definition.Labels, Owner = job.Definition.Owner }).Shortened();
-            if (!current.HasAudienceOf(open)) watch = watch with { Open = watch.Open.Replace(open, current) };
+            var current = (open with { Labels = job.Definition.Labels, Owner = job.Definition.Owner }).TruncateForStorage();
+            if (!current.HasSameAudience(open)) watch = watch with { Open = watch.Open.Replace(open, current) };
         }
     }
 
-    private void JudgeProblem()
+    private void EvaluateProblem()
     {
         if (job.Problem is { } problem)
         {
@@ -76,16 +76,16 @@ public sealed class JobIncidents
         else if (job.IsSettled && watch.Find(AlertKind.Skipped) is { IsOngoing: true } open)
         {
             // If a due time was skipped meanwhile, only a success resolves the alert.
-            var hasMissed = OverlapStreak.Describe(job.Last) is not null || Setback.LatestVerdict(job.Last)?.Outcome == Outcome.Skipped;
+            var hasMissed = OverlapStreak.Describe(job.Last) is not null || RunFailure.FindLatestConclusive(job.Last)?.Outcome == Outcome.Skipped;
             if (hasMissed) watch = watch with { Open = watch.Open.Replace(open, open with { IsOngoing = false }) };
             else Clear(alert => alert.IsOngoing, now, null);
         }
     }
 
-    private void JudgeEnds(DateTimeOffset seen)
+    private void EvaluateResults(DateTimeOffset seen)
     {
-        var ends = job.Setbacks.Where(s => !job.Last.Contains(s.End) && !IsCaughtUp(s)).Select(s => (s.End, Setback: (Setback?)s))
-            .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))))
+        var ends = job.RecentFailures.Where(s => !job.Last.Contains(s.Result) && !IsCaughtUp(s)).Select(s => (End: s.Result, Setback: (RunFailure?)s))
+            .Concat(job.Last.Reverse().Select(end => (End: end, Setback: RunFailure.FromOutcome(end))))
             .OrderBy(x => x.End.At).ToList();
         // A node uploads the results of a whole outage at once. Only the latest result, even if it predates the mirror job, and missed due times are relevant.
         var latest = ends.LastOrDefault(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded);
@@ -93,9 +93,9 @@ public sealed class JobIncidents
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
             var before = watch;
-            if (setback is not null && Counts(setback))
+            if (setback is not null && MeetsAlertThreshold(setback))
                 Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null, setback.Reason);
-            else if (end.Outcome == Outcome.Succeeded) Clear(open => IsMendedBy(open, end), end.At, end.Execution);
+            else if (end.Outcome == Outcome.Succeeded) Clear(open => IsResolvedBy(open, end), end.At, end.Execution);
             if (watch != before) watch = watch with { Seen = end.At };
         }
 
@@ -105,49 +105,49 @@ public sealed class JobIncidents
     }
 
     // A job restored from the trash keeps its outcomes, but its alerts were closed when it was deleted.
-    private void InheritFailure()
+    private void RaiseRestoredFailure()
     {
-        if (job.Definition.IsLocal || watch.Seen >= job.CreatedAt || job.RestoredFailure is not { } setback || !Counts(setback)) return;
-        Raise(setback.Kind, job.CreatedAt, setback.Cause, setback.End.Execution);
+        if (job.Definition.IsLocal || watch.Seen >= job.CreatedAt || job.RestoredFailure is not { } setback || !MeetsAlertThreshold(setback)) return;
+        Raise(setback.Kind, job.CreatedAt, setback.Cause, setback.Result.Execution);
         watch = watch with { Seen = job.CreatedAt };
     }
 
     // Only a resume resolves the alert: after a manual success or an operator's own pause, the job still does not run.
-    private void JudgePause()
+    private void EvaluatePause()
     {
         if (job.AutomaticPause is { } pause) Raise(AlertKind.Paused, Instants.Later(pause.At, job.CreatedAt), $"{pause.By}: {pause.Reason}", null);
         else if (!job.IsPaused && watch.Find(AlertKind.Paused) is { } paused) Resolve([paused], now, null);
     }
 
     // The failure count is known only for the latest failure. An alert that is still firing needs no threshold.
-    private bool Counts(Setback setback)
+    private bool MeetsAlertThreshold(RunFailure setback)
     {
         var hasThreshold = setback.Kind is (AlertKind.Failed or AlertKind.Lost) && job.Definition.Alerts.AfterFailures is not (null or 1);
         if (!hasThreshold || watch.Find(setback.Kind) is not null) return true;
         if (!job.ReachesThreshold) return false;
-        var hasLaterResult = job.Last.Any(end => end.At > setback.End.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled));
+        var hasLaterResult = job.Last.Any(end => end.At > setback.Result.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled));
         return !hasLaterResult;
     }
 
     // After an outage, the misfire policy skips the older due times and runs a later one in their place.
-    private bool IsCaughtUp(Setback skip) =>
+    private bool IsCaughtUp(RunFailure skip) =>
         skip is { Reason: MissReason.Misfire, IsExecution: false } && job.Definition.Misfire.Policy != CatchUp.Skip
-        && job.Definition.NextDue(skip.End.Execution.Due) <= skip.End.At;
+        && job.Definition.NextDue(skip.Result.Execution.Due) <= skip.Result.At;
 
-    private bool IsMendedBy(Alert open, LastOutcome success) => open.Kind switch
+    private bool IsResolvedBy(Alert open, LastOutcome success) => open.Kind switch
     {
         _ when open.IsOngoing => false,
         AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode or AlertKind.Skipped => !IsForEarlierDueTime(success, open),
-        AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.Owed),
+        AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.RequiredDueTime),
         AlertKind.TooLong when job.Definition.Expect.RunsAtMost is null =>
-            success.At >= open.At && Overlong is null && !job.Open.Contains(ExecutionId.Parse(open.Execution)),
+            success.At >= open.At && OverlongRun is null && !job.Open.Contains(ExecutionId.Parse(open.Execution)),
         _ => false,
     };
 
     // A success for an earlier due time, such as a backfill or an older concurrent run, does not resolve a later failure. A failed manual run in between does not stop a rerun from resolving a scheduled run's failure.
     private bool IsForEarlierDueTime(LastOutcome success, Alert open)
     {
-        var failures = job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
+        var failures = job.Last.Where(end => end.At >= open.At && end.At <= success.At && RunFailure.FromOutcome(end) is not null).Select(end => end.Execution)
             .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : []).ToList();
         var due = success.Execution.Due;
         var isRepair = !string.IsNullOrEmpty(success.Execution.Suffix)
@@ -156,12 +156,12 @@ public sealed class JobIncidents
     }
 
     /// <param name="since">Runs and deadlines up to this time are exempt from the SLA.</param>
-    private void JudgeExpectations(DateTimeOffset since)
+    private void EvaluateSla(DateTimeOffset since)
     {
-        if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline > since && ExpectationRules.WhyOverdue(job) is { } why)
+        if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline > since && ExpectationRules.WhyOverdue(job) is { } why)
             Raise(AlertKind.Overdue, deadline, why, null);
-        if (Overlong is { } overlong) Raise(AlertKind.TooLong, now, WhyOverlong(overlong)!, overlong.Id);
-        foreach (var (kind, run, broken) in ExpectationRules.Verdicts(job))
+        if (OverlongRun is { } overlong) Raise(AlertKind.TooLong, now, WhyOverlong(overlong)!, overlong.Id);
+        foreach (var (kind, run, broken) in ExpectationRules.EvaluateRuns(job))
         {
             if (broken is null) Clear(open => open.Kind == kind && run.SeenAt >= open.At, now, run.Id);
             else if (run.SeenAt > since) Raise(kind, run.SeenAt, broken, run.Id);
@@ -178,14 +178,14 @@ public sealed class JobIncidents
 
         var definition = job.Definition;
         var description = definition.Description.Length > 0 ? definition.Description : $"{definition.Crontab}";
-        var alert = About(kind, at, cause, execution) with
+        var alert = CreateAlert(kind, at, cause, execution) with
         {
             Description = Excerpt.Head(description.ReplaceLineEndings(" "), MaxDescription),
             Runbook = definition.Runbook,
             Reason = reason,
             IsOngoing = isOngoing,
         };
-        watch = watch with { Open = watch.Open.Add(alert.Shortened()) };
+        watch = watch with { Open = watch.Open.Add(alert.TruncateForStorage()) };
         raised.Add(alert with { Downstream = job.Downstream });
     }
 
@@ -208,17 +208,17 @@ public sealed class JobIncidents
     {
         watch = watch with { Open = watch.Open.RemoveRange(over) };
         var mark = job.Last.FirstOrDefault(end => end.Execution == execution && StoredReason.IsMark(end.Outcome, end.Reason));
-        raised.Add(About(AlertKind.Recovered, at, mark?.Reason ?? AlertWords.After(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
+        raised.Add(CreateAlert(AlertKind.Recovered, at, mark?.Reason ?? AlertWords.FormatRecoveryCause(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
     }
 
     private void Close(Func<Alert, bool> isObsolete, string why)
     {
         if (watch.Open.Where(isObsolete).ToList() is not { Count: > 0 } obsolete) return;
         watch = watch with { Open = watch.Open.RemoveRange(obsolete) };
-        raised.Add(Closing(obsolete, why, now));
+        raised.Add(CreateClosingAlert(obsolete, why, now));
     }
 
-    private static Alert Closing(List<Alert> obsolete, string why, DateTimeOffset now) => new(AlertKind.Recovered, obsolete[0].Subject, now, why)
+    private static Alert CreateClosingAlert(List<Alert> obsolete, string why, DateTimeOffset now) => new(AlertKind.Recovered, obsolete[0].Subject, now, why)
     {
         Was = [.. obsolete.Select(alert => alert.Kind)],
         Labels = obsolete[^1].Labels,
@@ -227,7 +227,7 @@ public sealed class JobIncidents
         IsClosed = true,
     };
 
-    private Alert About(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) => new(kind, job.Name.Value, at, cause)
+    private Alert CreateAlert(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) => new(kind, job.Name.Value, at, cause)
     {
         Labels = job.Definition.Labels,
         Owner = job.Definition.Owner,

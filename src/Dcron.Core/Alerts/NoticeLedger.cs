@@ -19,8 +19,8 @@ internal sealed class NoticeLedger
     public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         (this.state, this.policy, this.now, forgotten) = (state, policy, now, [.. found.Forgotten]);
-        foreach (var key in forgotten.Where(state.Watches.ContainsKey)) changed[key] = Inherit(state.Watches[key] with { Open = [] });
-        foreach (var watch in found.Watches) changed[watch.Key] = Inherit(watch);
+        foreach (var key in forgotten.Where(state.Watches.ContainsKey)) changed[key] = MergeStoredState(state.Watches[key] with { Open = [] });
+        foreach (var watch in found.Watches) changed[watch.Key] = MergeStoredState(watch);
         forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));
     }
 
@@ -40,21 +40,21 @@ internal sealed class NoticeLedger
     [
         .. from delivery in state.Deliveries.Values
            where !delivery.IsOver
-           from alert in state.MessageOf(delivery).Alerts
+           from alert in state.GetMessage(delivery).Alerts
            where alert.Kind == AlertKind.Recovered
            select (alert.WatchKey, delivery.Channel),
     ];
 
     /// <summary>Earlier releases stored no notices, and notified every matching channel immediately.</summary>
-    public static ImmutableArray<Notice> NoticesOf(Watch watch, AlertPolicy policy) => watch.Notices
-        ?? [.. from alert in watch.Open from channel in policy.Channels where channel.Wants(alert) select new Notice(channel.Name, alert.Kind, alert.At)];
+    public static ImmutableArray<Notice> GetNotices(Watch watch, AlertPolicy policy) => watch.Notices
+        ?? [.. from alert in watch.Open from channel in policy.Channels where channel.Accepts(alert) select new Notice(channel.Name, alert.Kind, alert.At)];
 
     /// <summary>Whether the channel should get the alert. If so, the notification is recorded.</summary>
-    public bool Admits(Alert alert, AlertChannel channel)
+    public bool TryRecordNotification(Alert alert, AlertChannel channel)
     {
-        var watch = changed.GetValueOrDefault(alert.WatchKey) ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? Inherit(stored) : null);
+        var watch = changed.GetValueOrDefault(alert.WatchKey) ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? MergeStoredState(stored) : null);
         var isRecovery = alert.Kind == AlertKind.Recovered;
-        var admits = isRecovery && watch is not null ? Resolves(alert, watch, channel) : channel.Wants(alert) && !IsSilenced(alert, channel);
+        var admits = isRecovery && watch is not null ? ShouldSendRecovery(alert, watch, channel) : channel.Accepts(alert) && !IsSilenced(alert, channel);
         if (!admits || watch is null) return admits;
 
         var others = watch.Notices!.Value.RemoveAll(notice => notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind));
@@ -65,26 +65,26 @@ internal sealed class NoticeLedger
 
     // A silence does not apply while a recovery is queued, because only the new alert can supersede that recovery.
     private bool IsSilenced(Alert alert, AlertChannel channel) =>
-        state.SilenceOf(alert, now) is not null
+        state.FindSilence(alert, now) is not null
         && !resolved.Contains((alert.WatchKey, channel.Name)) && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
 
     // Silences do not apply to recoveries, or a pager would keep its incident open.
-    private static bool Resolves(Alert recovery, Watch watch, AlertChannel channel)
+    private static bool ShouldSendRecovery(Alert recovery, Watch watch, AlertChannel channel)
     {
         var known = watch.Notices!.Value.Where(notice => notice.Channel == channel.Name).Select(notice => notice.Kind).ToList();
-        if (known.Count == 0 || !(channel.Wants(recovery) || known.Exists(recovery.Was.Contains))) return false;
+        if (known.Count == 0 || !(channel.Accepts(recovery) || known.Exists(recovery.Was.Contains))) return false;
 
         // A pager would close the job's incident while the job still has another problem.
-        return !watch.Open.Any(open => !recovery.Was.Contains(open.Kind) && (channel.Wants(open) || known.Contains(open.Kind)));
+        return !watch.Open.Any(open => !recovery.Was.Contains(open.Kind) && (channel.Accepts(open) || known.Contains(open.Kind)));
     }
 
     // Jobs are evaluated on a copy of their watch, which may lack newer notices and acknowledgements.
-    private Watch Inherit(Watch watch)
+    private Watch MergeStoredState(Watch watch)
     {
         if (!state.Watches.TryGetValue(watch.Key, out var stored)) return watch with { Notices = [] };
         return watch with
         {
-            Notices = NoticesOf(stored, policy),
+            Notices = GetNotices(stored, policy),
             Open =
             [
                 .. watch.Open.Select(open => stored.Find(open.Kind) is { } same && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open),

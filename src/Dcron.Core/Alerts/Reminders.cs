@@ -6,30 +6,30 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public static class Reminders
 {
-    public static AlertEntry Due(AlertState state, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry EnqueueDue(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
         var queued = state.Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
             .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey)).ToHashSet();
         var due = (
             from watch in state.Watches.Values
             from alert in watch.Open
-            where alert is { Acknowledged: null, ClearedAt: null } && state.SilenceOf(alert, now) is null
+            where alert is { Acknowledged: null, ClearedAt: null } && state.FindSilence(alert, now) is null
             from channel in policy.Channels
-            let notice = NoticeLedger.NoticesOf(watch, policy).FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
+            let notice = NoticeLedger.GetNotices(watch, policy).FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
             where notice is null || (channel.Repeat > TimeSpan.Zero && now - notice.At >= channel.Repeat && !queued.Contains((channel.Name, watch.Key)))
-            where channel.Wants(alert)
+            where channel.Accepts(alert)
             orderby alert.At, watch.Key
             select (Channel: channel, Alert: alert, IsReminder: notice is not null)).ToList();
-        var missed = Redelivery.Due(state, policy, now).ToList();
+        var missed = Redelivery.FindDueRoutes(state, policy, now).ToList();
         if (due.Count + missed.Count == 0) return new AlertEntry();
 
         // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it again.
-        var (newId, history) = (state.NewIds(now), state.Alerts.Values.ToLookup(Identity));
-        var alerts = due.Select(one => one.Alert).DistinctBy(Identity)
-            .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault(alert.HasAudienceOf) ?? alert with { Id = newId() });
+        var (newId, history) = (state.CreateIdGenerator(now), state.Alerts.Values.ToLookup(GetAlertKey));
+        var alerts = due.Select(one => one.Alert).DistinctBy(GetAlertKey)
+            .ToDictionary(GetAlertKey, alert => history[GetAlertKey(alert)].LastOrDefault(alert.HasSameAudience) ?? alert with { Id = newId() });
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
-        var notified = due.Where(one => ledger.Admits(one.Alert, one.Channel))
-            .SelectMany(one => Routing.RoutesOf(one.Channel, alerts[Identity(one.Alert)], one.IsReminder));
+        var notified = due.Where(one => ledger.TryRecordNotification(one.Alert, one.Channel))
+            .SelectMany(one => Routing.GetRoutes(one.Channel, alerts[GetAlertKey(one.Alert)], one.IsReminder));
         var routes = missed.Concat(notified).DistinctBy(route => (route.Channel.Name, route.To, route.Alert.Id)).ToList();
         return new AlertEntry
         {
@@ -39,5 +39,5 @@ public static class Reminders
         };
     }
 
-    private static (string, AlertKind, DateTimeOffset) Identity(Alert alert) => (alert.Subject, alert.Kind, alert.At);
+    private static (string, AlertKind, DateTimeOffset) GetAlertKey(Alert alert) => (alert.Subject, alert.Kind, alert.At);
 }

@@ -9,57 +9,57 @@ internal readonly record struct AlertRoute(AlertChannel Channel, string To, Aler
 public static class Routing
 {
     /// <summary>Further alerts in a message are only counted.</summary>
-    public const int MaxInMessage = 1000;
+    public const int MaxAlertsPerMessage = 1000;
 
     // A flapping job must leave room for other jobs.
-    private const int MaxOfSubject = 10;
+    private const int MaxAlertsPerSubject = 10;
 
     // Beyond this many queued messages for one receiver, alerts are grouped even if the channel disables grouping.
-    private const int MaxInLine = 1000;
+    private const int MaxQueueLength = 1000;
 
-    private const string LetterTitle = "Email digest";
+    private const string DigestTitle = "Email digest";
 
     /// <summary>Completes an evaluation result with IDs for its alerts and the deliveries that send them.</summary>
-    public static AlertEntry Route(AlertState book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry Route(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.IsEmpty) return found;
-        var (newId, ledger) = (book.NewIds(now), new NoticeLedger(book, found, policy, now));
+        var (newId, ledger) = (state.CreateIdGenerator(now), new NoticeLedger(state, found, policy, now));
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
         List<AlertRoute> routes =
-            [.. from channel in policy.Channels from alert in raised where ledger.Admits(alert, channel) from route in RoutesOf(channel, alert) select route];
-        return found with { Watches = ledger.Watches, Alerts = [.. raised.Select(alert => alert.Shortened())], Deliveries = Enqueue(book, routes, newId, now) };
+            [.. from channel in policy.Channels from alert in raised where ledger.TryRecordNotification(alert, channel) from route in GetRoutes(channel, alert) select route];
+        return found with { Watches = ledger.Watches, Alerts = [.. raised.Select(alert => alert.TruncateForStorage())], Deliveries = Enqueue(state, routes, newId, now) };
     }
 
-    internal static IEnumerable<AlertRoute> RoutesOf(AlertChannel channel, Alert alert, bool isReminder = false) =>
-        channel.Recipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
+    internal static IEnumerable<AlertRoute> GetRoutes(AlertChannel channel, Alert alert, bool isReminder = false) =>
+        channel.GetRecipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
 
     /// <summary>The deliveries that are new or changed when these alerts join the queues of their channels.</summary>
-    internal static ImmutableArray<Delivery> Enqueue(AlertState book, List<AlertRoute> routes, Func<string> newId, DateTimeOffset now)
+    internal static ImmutableArray<Delivery> Enqueue(AlertState state, List<AlertRoute> routes, Func<string> newId, DateTimeOffset now)
     {
         if (routes.Count == 0) return [];
-        var known = book.Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id).ToDictionary(alert => alert.Id);
-        var pending = book.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
+        var known = state.Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id).ToDictionary(alert => alert.Id);
+        var pending = state.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
         List<Delivery> changed = [];
         foreach (var receiver in routes.GroupBy(route => (route.Channel, route.To)))
         {
             var (channel, to) = receiver.Key;
-            var line = pending[(channel.Name, to)].ToList();
+            var queue = pending[(channel.Name, to)].ToList();
             foreach (var (_, _, alert, isReminder) in receiver)
             {
-                if (!JoinsLast(line, alert, channel, known, now)) line.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
-                line[^1] = With(line[^1], alert, known) with { ChangedAt = now, IsReminder = line[^1].IsReminder && isReminder };
+                if (!CanJoinLastMessage(queue, alert, channel, known, now)) queue.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
+                queue[^1] = AddAlert(queue[^1], alert, known) with { ChangedAt = now, IsReminder = queue[^1].IsReminder && isReminder };
             }
 
-            changed.AddRange(line.Except(pending[(channel.Name, to)]).Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
+            changed.AddRange(queue.Except(pending[(channel.Name, to)]).Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
         }
 
         return [.. changed];
     }
 
     /// <summary>Creates test deliveries for one channel or email digest, or for all channels. With a job, only for channels that match it.</summary>
-    public static AlertEntry Test(AlertState book, TestAlert test, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry CreateTest(AlertState state, TestAlert test, AlertPolicy policy, DateTimeOffset now)
     {
-        var newId = book.NewIds(now);
+        var newId = state.CreateIdGenerator(now);
         var alert = new Alert(AlertKind.Test, test.Job, now, "This is a test of the notification channel. No action is needed.")
         {
             Id = newId(),
@@ -70,51 +70,51 @@ public static class Routing
         List<Delivery> tests =
         [
             .. from channel in policy.Channels
-               where (test.Channel.Length == 0 ? channel.Letter is null : channel.Name == test.Channel) && (test.Job.Length == 0 || channel.Covers(alert))
-               from to in channel.Recipients(alert.Owner)
+               where (test.Channel.Length == 0 ? channel.Digest is null : channel.Name == test.Channel) && (test.Job.Length == 0 || channel.Covers(alert))
+               from to in channel.GetRecipients(alert.Owner)
                select new Delivery(newId(), channel.Name, to, now)
                {
-                   Alerts = channel.Letter is null ? [alert.Id] : [],
-                   Title = channel.Letter is null ? AlertWords.Headline(alert) : LetterTitle,
+                   Alerts = channel.Digest is null ? [alert.Id] : [],
+                   Title = channel.Digest is null ? AlertWords.Headline(alert) : DigestTitle,
                    IsTest = true,
                },
         ];
-        return new AlertEntry { Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.Shortened()] : [], Deliveries = [.. tests] };
+        return new AlertEntry { Alerts = tests.Exists(d => !d.Alerts.IsEmpty) ? [alert.TruncateForStorage()] : [], Deliveries = [.. tests] };
     }
 
     /// <summary>Enqueues the email digests that are due. Several missed digests result in a single late one.</summary>
-    public static AlertEntry Letters(AlertState book, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry EnqueueDueDigests(AlertState state, AlertPolicy policy, DateTimeOffset now)
     {
-        var newId = book.NewIds(now);
-        return AlertEntry.Of(
+        var newId = state.CreateIdGenerator(now);
+        return AlertEntry.Merge(
         [
             .. from channel in policy.Channels
-               where channel.Letter is not null
+               where channel.Digest is not null
                let key = "letter/" + channel.Name
-               let last = book.Watches.GetValueOrDefault(key)
-               where last is null || channel.Letter!.Next(last.Seen) <= now
+               let last = state.Watches.GetValueOrDefault(key)
+               where last is null || channel.Digest!.Next(last.Seen) <= now
                select new AlertEntry
                {
                    Watches = [new Watch(key, now, [])],
-                   Deliveries = last is null ? [] : [new Delivery(newId(), channel.Name, "", now) { Title = LetterTitle }],
+                   Deliveries = last is null ? [] : [new Delivery(newId(), channel.Name, "", now) { Title = DigestTitle }],
                },
         ]);
     }
 
-    private static bool JoinsLast(List<Delivery> line, Alert alert, AlertChannel channel, Dictionary<string, Alert> known, DateTimeOffset now)
+    private static bool CanJoinLastMessage(List<Delivery> queue, Alert alert, AlertChannel channel, Dictionary<string, Alert> known, DateTimeOffset now)
     {
-        if (line is not [.., { State: DeliveryState.Waiting } last]) return false;
-        if (!channel.Groups) return line.Count >= MaxInLine;
+        if (queue is not [.., { State: DeliveryState.Waiting } last]) return false;
+        if (!channel.GroupsAlerts) return queue.Count >= MaxQueueLength;
         // A failure and its recovery are separate messages, unless they are delayed anyway.
-        return line.Count > 1 || channel.Quiet?.Until(now) is not null
+        return queue.Count > 1 || channel.Quiet?.ActiveUntil(now) is not null
             || !last.Alerts.Select(id => known[id]).Any(other => other.Subject == alert.Subject && other.Was.IsEmpty != alert.Was.IsEmpty);
     }
 
-    private static Delivery With(Delivery delivery, Alert alert, Dictionary<string, Alert> known)
+    private static Delivery AddAlert(Delivery delivery, Alert alert, Dictionary<string, Alert> known)
     {
         var same = delivery.Alerts.Where(id => known[id].Subject == alert.Subject).ToList();
-        if (same.Count >= MaxOfSubject) return delivery with { Alerts = delivery.Alerts.Remove(same[1]).Add(alert.Id), Omitted = delivery.Omitted + 1 };
-        return delivery.Alerts.Length < MaxInMessage
+        if (same.Count >= MaxAlertsPerSubject) return delivery with { Alerts = delivery.Alerts.Remove(same[1]).Add(alert.Id), Omitted = delivery.Omitted + 1 };
+        return delivery.Alerts.Length < MaxAlertsPerMessage
             ? delivery with { Alerts = delivery.Alerts.Add(alert.Id) }
             : delivery with { Omitted = delivery.Omitted + 1 };
     }

@@ -9,10 +9,10 @@ namespace Dcron.Core.Alerts;
 public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
 {
     public const int MaxActive = 100, MaxFilters = 20, MaxFilterLength = 200;
-    public static readonly TimeSpan Longest = TimeSpan.FromDays(90);
+    public static readonly TimeSpan MaxDuration = TimeSpan.FromDays(90);
 
     /// <summary>Outage alerts cannot be silenced: they are sent without the store, which holds the silences.</summary>
-    public static readonly ImmutableArray<AlertKind> SilenceableKinds = [.. AlertWords.Troubles.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble])];
+    public static readonly ImmutableArray<AlertKind> SilenceableKinds = [.. AlertWords.IncidentKinds.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble])];
 
     /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
     public ImmutableArray<string> Jobs { get; init; } = [];
@@ -36,8 +36,8 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
         if (!Kinds.IsEmpty && !Kinds.Contains(alert.Kind)) return false;
         if (!alert.IsAboutJob) return Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject);
         if (!Nodes.IsEmpty) return false;
-        var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.IsNamed) || NamesUpstreamOf(alert);
-        return matchesJob && alert.Has(Labels);
+        var matchesJob = Jobs.IsEmpty || Jobs.Any(alert.MatchesName) || MatchesUpstreamJob(alert);
+        return matchesJob && alert.HasLabels(Labels);
     }
 
     /// <summary>Whether it affects only jobs that have all of these labels.</summary>
@@ -46,13 +46,13 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     public string Describe()
     {
         (string Name, IEnumerable<string> Values)[] filters =
-            [("jobs", Jobs), ("labels", Labels.Select(label => label.ToString())), ("nodes", Nodes), ("kinds", Kinds.Select(AlertWords.Word))];
+            [("jobs", Jobs), ("labels", Labels.Select(label => label.ToString())), ("nodes", Nodes), ("kinds", Kinds.Select(AlertWords.ToName))];
         return string.Join("; ", filters.Where(filter => filter.Values.Any()).Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));
     }
 
-    public IEnumerable<Problem> Problems()
+    public IEnumerable<Problem> Validate()
     {
-        if (Until - CreatedAt > Longest) yield return new Problem("until", $"must be within {Longest.TotalDays:0} days");
+        if (Until - CreatedAt > MaxDuration) yield return new Problem("until", $"must be within {MaxDuration.TotalDays:0} days");
         if (Jobs.IsEmpty && Labels.IsEmpty && Nodes.IsEmpty && Kinds.IsEmpty)
             yield return new Problem("jobs", "is missing; specify jobs, labels, nodes or kinds. The job name * matches all jobs", "backup-*");
         if (!Nodes.IsEmpty && !(Jobs.IsEmpty && Labels.IsEmpty))
@@ -65,7 +65,7 @@ public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset
     }
 
     // Silencing a job also silences the skips that its failure causes in dependent jobs.
-    private bool NamesUpstreamOf(Alert alert) =>
+    private bool MatchesUpstreamJob(Alert alert) =>
         alert is { Kind: AlertKind.Skipped, Reason: MissReason.Upstream }
         && StoredReason.UpstreamJobOfCause(alert.Cause) is { } job && Matches(Jobs, job.Value);
 

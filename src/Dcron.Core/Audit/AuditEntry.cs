@@ -40,11 +40,11 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);
 
     /// <summary>The ID prefix for an instant. IDs of earlier instants sort before it.</summary>
-    public static string IdFrom(DateTimeOffset at) => at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
+    public static string GetIdPrefix(DateTimeOffset at) => at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
 
-    public AuditEntry Done() => this with { Outcome = AuditOutcome.Done };
+    public AuditEntry AsDone() => this with { Outcome = AuditOutcome.Done };
 
-    public AuditEntry Ended(AuditOutcome outcome, string why) =>
+    public AuditEntry WithOutcome(AuditOutcome outcome, string why) =>
         this with { Outcome = outcome, Detail = Detail.Length == 0 || why.Length == 0 ? Detail + why : $"{Detail}; {why}" };
 }
 

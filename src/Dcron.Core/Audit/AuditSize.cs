@@ -8,25 +8,25 @@ public static class AuditSize
     private const int MaxName = 256, MaxDetail = 2000, MaxDocument = 96 * 1024;
     private const int BatchBytes = 512 * 1024;
 
-    public static AuditEntry Bounded(AuditEntry entry) => entry with
+    public static AuditEntry Truncate(AuditEntry entry) => entry with
     {
-        Who = entry.Who with { Name = Line(entry.Who.Name, MaxName), From = Line(entry.Who.From, MaxName) },
-        Action = Line(entry.Action, MaxName),
-        Thing = Line(entry.Thing, MaxName),
-        Detail = Line(entry.Detail, MaxDetail),
-        Before = Document(entry.Before),
-        After = Document(entry.After),
+        Who = entry.Who with { Name = SanitizeLine(entry.Who.Name, MaxName), From = SanitizeLine(entry.Who.From, MaxName) },
+        Action = SanitizeLine(entry.Action, MaxName),
+        Thing = SanitizeLine(entry.Thing, MaxName),
+        Detail = SanitizeLine(entry.Detail, MaxDetail),
+        Before = OmitIfTooLarge(entry.Before),
+        After = OmitIfTooLarge(entry.After),
     };
 
     /// <summary>Splits entries, in order, into batches that are limited by count and size.</summary>
-    public static IEnumerable<List<AuditEntry>> Batches(IEnumerable<AuditEntry> entries, int most)
+    public static IEnumerable<List<AuditEntry>> SplitIntoBatches(IEnumerable<AuditEntry> entries, int maxCount)
     {
         var (batch, bytes) = (new List<AuditEntry>(), 0);
         foreach (var entry in entries)
         {
             batch.Add(entry);
             bytes += Encoding.UTF8.GetByteCount(AuditJson.ToText(entry));
-            if (batch.Count < most && bytes < BatchBytes) continue;
+            if (batch.Count < maxCount && bytes < BatchBytes) continue;
             yield return batch;
             (batch, bytes) = ([], 0);
         }
@@ -35,7 +35,7 @@ public static class AuditSize
     }
 
     // Replaces control characters: PostgreSQL rejects NUL, and a line break could forge a table row.
-    private static string Line(string text, int maxLength)
+    private static string SanitizeLine(string text, int maxLength)
     {
         var line = new StringBuilder();
         var count = 0;
@@ -48,6 +48,6 @@ public static class AuditSize
         return line.ToString();
     }
 
-    private static string? Document(string? json) =>
+    private static string? OmitIfTooLarge(string? json) =>
         json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument ? $$"""{"leftOut":"a document of {{bytes}} bytes"}""" : json;
 }

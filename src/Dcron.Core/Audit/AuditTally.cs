@@ -4,7 +4,7 @@ namespace Dcron.Core.Audit;
 public sealed class AuditTally
 {
     /// <summary>The number of distinct entries per caller and <see cref="Window"/>. All unauthenticated callers share one quota.</summary>
-    public const int MostOfOne = 20;
+    public const int MaxEntriesPerCaller = 20;
 
     /// <summary>Sign-ins have their own quota, so that other denials cannot hide them.</summary>
     public const string SignIn = "session.sign-in";
@@ -12,15 +12,15 @@ public sealed class AuditTally
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
 
     private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome, bool SignsIn), List<AuditEntry>> seen = [];
-    private DateTimeOffset since;
+    private DateTimeOffset windowStart;
 
     /// <summary>Returns the entry to write: the new one, or an earlier one with an incremented count.</summary>
     public AuditEntry Add(AuditEntry entry)
     {
-        if ((entry.At - since).Duration() >= Window)
+        if ((entry.At - windowStart).Duration() >= Window)
         {
             seen.Clear();
-            since = entry.At;
+            windowStart = entry.At;
         }
 
         // Ignore the name of an unauthenticated caller, who can claim any.
@@ -28,15 +28,15 @@ public sealed class AuditTally
         var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignIn);
         if (!seen.TryGetValue(caller, out var own)) seen[caller] = own = [];
         var at = own.FindIndex(earlier => (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail) == (entry.Who, entry.Action, entry.Thing, entry.Detail));
-        if (at < 0 && own.Count > MostOfOne) at = MostOfOne;
+        if (at < 0 && own.Count > MaxEntriesPerCaller) at = MaxEntriesPerCaller;
         if (at >= 0) return own[at] = own[at] with { Count = own[at].Count + 1 };
 
-        own.Add(own.Count < MostOfOne ? entry : entry with
+        own.Add(own.Count < MaxEntriesPerCaller ? entry : entry with
         {
             Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
             Action = "audit.more",
             Thing = "",
-            Detail = $"more than {MostOfOne} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
+            Detail = $"more than {MaxEntriesPerCaller} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
         });
         return own[^1];
     }

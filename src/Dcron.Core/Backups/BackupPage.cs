@@ -61,7 +61,7 @@ public readonly record struct BackupContents(int Jobs, int DeletedJobs, int Cale
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public int Channels { get; init; }
 
-    public BackupContents With(BackupPage page) => new(
+    public BackupContents AddPage(BackupPage page) => new(
         Jobs + page.Jobs.Count(job => !job.Deleted),
         DeletedJobs + page.Jobs.Count(job => job.Deleted),
         Calendars + page.Calendars.Length,

@@ -11,7 +11,7 @@ public sealed record CalendarDefinition
 
     public const int MaxWindows = 50;
 
-    public static readonly TimeSpan LongestWindow = TimeSpan.FromDays(31);
+    public static readonly TimeSpan MaxWindowDuration = TimeSpan.FromDays(31);
 
     public required CalendarId Name { get; init; }
     public string Description { get; init; } = "";
@@ -32,7 +32,7 @@ public sealed record CalendarDefinition
     public Blackout? Blackout { get; init; }
 
     /// <summary>A short reason why the day is excluded, or null if it is not.</summary>
-    public string? WhyNot(DateOnly day)
+    public string? WhyExcluded(DateOnly day)
     {
         if (Dates.Contains(day)) return $"{day:yyyy-MM-dd}";
         if (Weekly.Contains(day.DayOfWeek)) return day.DayOfWeek.ToString();
@@ -68,13 +68,13 @@ public readonly record struct YearlyDate(int Month, int Day) : IComparable<Yearl
 public sealed record CalendarWindow(Schedule Start, TimeSpan Duration)
 {
     /// <summary>The start of a window that contains the instant, or null if none does.</summary>
-    public DateTimeOffset? Around(DateTimeOffset instant) => Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
+    public DateTimeOffset? FindStartContaining(DateTimeOffset instant) => Start.Next(instant - Duration) is { } start && start <= instant ? start : null;
 }
 
 /// <summary>Applies a calendar to every job with all of these labels, even if the job does not reference it. Without labels, it applies to all jobs.</summary>
 public sealed record Blackout(ImmutableSortedDictionary<string, string> Labels)
 {
-    public static readonly Blackout OfAll = new(ImmutableSortedDictionary<string, string>.Empty);
+    public static readonly Blackout AllJobs = new(ImmutableSortedDictionary<string, string>.Empty);
 
     public bool AppliesTo(ImmutableSortedDictionary<string, string> labels)
     {

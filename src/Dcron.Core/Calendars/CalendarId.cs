@@ -23,8 +23,8 @@ public readonly record struct CalendarId : IComparable<CalendarId>
         return valid;
     }
 
-    /// <summary>As <see cref="JobId.WhyNot"/>.</summary>
-    public static string WhyNot(string text) => JobId.WhyNot(text);
+    /// <summary>As <see cref="JobId.WhyInvalid"/>.</summary>
+    public static string WhyNot(string text) => JobId.WhyInvalid(text);
 
     public int CompareTo(CalendarId other) => string.CompareOrdinal(Value, other.Value);
 

@@ -31,29 +31,29 @@ internal static partial class CauseExtractor
 
     public static string? Find(List<string> output)
     {
-        var lines = output.TakeLast(MaxLines).Select(line => Unmarked(OutputLines.Cut(line, 0))).Where(line => !string.IsNullOrWhiteSpace(line)).ToList();
+        var lines = output.TakeLast(MaxLines).Select(line => RemoveStderrMark(OutputLines.Truncate(line, 0))).Where(line => !string.IsNullOrWhiteSpace(line)).ToList();
         (Rank Rank, string Line)? best = null;
         for (int i = lines.Count - 1, remaining = MaxDistance; i >= 0 && remaining > 0 && best?.Rank != Rank.Error; i--)
         {
-            var rank = RankOf(lines, i);
+            var rank = RankLine(lines, i);
             if (best is null || rank > best.Value.Rank) best = (rank, lines[i]);
             // tar and rsync continue after an error, and may list thousands of files before they exit.
             if (rank is Rank.Trailer or Rank.Consequence && lines[i].Contains("previous errors", StringComparison.Ordinal)) remaining = MaxLines;
             else if (rank is Rank.Ordinary or Rank.Complaint) remaining--;
         }
 
-        return best is { Line: var cause } ? Message(cause) : null;
+        return best is { Line: var cause } ? StripPreamble(cause) : null;
     }
 
     /// <summary>Whether the line only says that a tool failed. Two jobs with such a line may have different causes.</summary>
     public static bool IsTrailer(string line) => Trailer().IsMatch(line);
 
-    private static Rank RankOf(List<string> lines, int at)
+    private static Rank RankLine(List<string> lines, int at)
     {
         var line = lines[at];
         var isIndented = char.IsWhiteSpace(line[0]);
         if (isIndented && Frame().IsMatch(line)) return Rank.Detail;
-        var message = Message(line);
+        var message = StripPreamble(line);
         if (IsTrailer(message)) return Rank.Trailer;
         if (at > 0 && DbtHeading().IsMatch(lines[at - 1])) return Rank.Error;
         if (line.AsSpan().TrimStart().StartsWith("[cause]: ", StringComparison.Ordinal)) return Rank.Error;
@@ -73,9 +73,9 @@ internal static partial class CauseExtractor
         return false;
     }
 
-    private static string Message(string line) => Preamble().Replace(line.Trim(), "") is { Length: > 0 } message ? message : line.Trim();
+    private static string StripPreamble(string line) => Preamble().Replace(line.Trim(), "") is { Length: > 0 } message ? message : line.Trim();
 
-    private static string Unmarked(string line) =>
+    private static string RemoveStderrMark(string line) =>
         line.StartsWith(ShellWork.StderrMark.TrimEnd(), StringComparison.Ordinal) ? (line + "  ")[ShellWork.StderrMark.Length..] : line;
 
     [GeneratedRegex(@"^\s+(at |File "")", Exact, Timeout.Infinite)]

@@ -11,7 +11,7 @@ internal static partial class CauseShape
     private const int KeptDirectories = 2;
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
-    public static string Of(string line)
+    public static string ToGroupingKey(string line)
     {
         if (line.Length > MaxLength) line = line[..MaxLength];
         return FileSystemFault().Match(line) is { Success: true } fault

@@ -9,37 +9,37 @@ public static partial class OutputLines
     private const RegexOptions Options = RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture;
 
     /// <summary>Removes colours, control characters and empty lines, and truncates long lines.</summary>
-    public static List<string> Of(string? output) => [.. Whole(output).Select(line => Cut(line, 0))];
+    public static List<string> Split(string? output) => [.. GetNonEmptyLines(output).Select(line => Truncate(line, 0))];
 
     /// <summary>The lines that contain the text, ignoring case. Long lines are truncated around the match.</summary>
-    public static IEnumerable<string> With(string? output, string text) =>
-        from line in Whole(output)
+    public static IEnumerable<string> FindContaining(string? output, string text) =>
+        from line in GetNonEmptyLines(output)
         let at = line.IndexOf(text, StringComparison.OrdinalIgnoreCase)
         where at >= 0
-        select Cut(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
+        select Truncate(line, at + text.Length > MaxLength ? Math.Max(0, at - 40) : 0);
 
     /// <summary>The line that most likely explains a failure, without its timestamp and log level. Null if there is no output.</summary>
-    public static string? Cause(List<string> lines) => CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
+    public static string? FindCause(List<string> lines) => CauseExtractor.Find(lines.FindAll(line => !OutputNotes.IsNote(line)));
 
     /// <summary>The lines that do not occur in the earlier run, ignoring numbers.</summary>
-    public static IEnumerable<string> New(List<string> lines, List<string> before)
+    public static IEnumerable<string> FindNewLines(List<string> lines, List<string> before)
     {
         var known = before.Select(line => Number().Replace(line, "#")).ToHashSet();
         return lines.Where(line => !known.Contains(Number().Replace(line, "#")));
     }
 
     /// <summary>A key that is equal for lines with the same cause: it ignores times, ids and file names. It is not meant for display.</summary>
-    public static string Shape(string line) => CauseShape.Of(line);
+    public static string ToGroupingKey(string line) => CauseShape.ToGroupingKey(line);
 
     /// <summary>Removes terminal escape sequences and control characters.</summary>
-    public static string Plain(string text) => Control().Replace(text, "");
+    public static string StripControlSequences(string text) => Control().Replace(text, "");
 
     /// <summary>Each line as a terminal would finally show it. A progress bar redraws its line after a carriage return.</summary>
-    public static IEnumerable<string> AsShown(string output) => Plain(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
+    public static IEnumerable<string> AsShown(string output) => StripControlSequences(output).Split('\n').Select(line => line.TrimEnd().Split('\r')[^1]);
 
-    private static IEnumerable<string> Whole(string? output) => AsShown(output ?? "").Where(line => line != "");
+    private static IEnumerable<string> GetNonEmptyLines(string? output) => AsShown(output ?? "").Where(line => line != "");
 
-    internal static string Cut(string line, int from)
+    internal static string Truncate(string line, int from)
     {
         if (from > 0) line = "…" + line[(char.IsLowSurrogate(line[from]) ? from + 1 : from)..];
         return line.Length <= MaxLength ? line : line[..(char.IsLowSurrogate(line[MaxLength]) ? MaxLength - 1 : MaxLength)] + "…";

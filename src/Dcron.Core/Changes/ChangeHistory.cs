@@ -71,7 +71,7 @@ public sealed class ChangeHistory
     private static bool IsExpired(StoredChange change, DateTimeOffset now) => now - change.LastStepAt > MaxAge;
 
     private IEnumerable<StoredChange> VisibleTo(Caller caller, DateTimeOffset now) =>
-        Enumerable.Reverse(changes).Where(change => caller.Covers(change.Header.Caller) && !IsExpired(change, now));
+        Enumerable.Reverse(changes).Where(change => caller.HasAllRightsOf(change.Header.Caller) && !IsExpired(change, now));
 
     private void Apply(ChangeUpdate update, DateTimeOffset now)
     {
@@ -79,7 +79,7 @@ public sealed class ChangeHistory
         var change = position >= 0 ? changes[position] : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
         // A change's visibility depends on its author's permissions, so only the author may add to it.
         var author = change.Header.Caller;
-        if (author.Subject != header.Caller.Subject || !author.Covers(header.Caller) || !header.Caller.Covers(author)) return;
+        if (author.Subject != header.Caller.Subject || !author.HasAllRightsOf(header.Caller) || !header.Caller.HasAllRightsOf(author)) return;
         change.Apply(update, now);
         if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty) return;
         if (position >= 0) changes.RemoveAt(position);

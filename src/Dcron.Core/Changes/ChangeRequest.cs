@@ -11,9 +11,9 @@ namespace Dcron.Core.Changes;
 /// <summary>A bulk change request from the API. Each action accepts only its own members.</summary>
 public sealed record ChangeRequest(string Action)
 {
-    private const int MaxNamed = 50_000;
+    private const int MaxNamedJobs = 50_000;
 
-    private static readonly Dictionary<string, Right> Actions = new()
+    private static readonly Dictionary<string, Right> RightsByAction = new()
     {
         ["edit"] = Right.Edit,
         ["pause"] = Right.Operate,
@@ -24,7 +24,7 @@ public sealed record ChangeRequest(string Action)
         ["drain"] = Right.Administer,
     };
 
-    public Right Needs => Actions[Action];
+    public Right RequiredRight => RightsByAction[Action];
 
     /// <summary>If null, jobs are selected by <see cref="Search"/> and <see cref="Label"/>.</summary>
     public ImmutableArray<JobId>? Jobs { get; private init; }
@@ -54,62 +54,62 @@ public sealed record ChangeRequest(string Action)
     private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
     {
         var (word, note) = (new TextRule(256), new TextRule(int.MaxValue, Lines: true, Empty: true));
-        if (document.Text("action", word) is not { } action || !Actions.ContainsKey(action))
+        if (document.ReadString("action", word) is not { } action || !RightsByAction.ContainsKey(action))
         {
-            document.Wrong("action", $"must be one of {string.Join(", ", Actions.Keys)}", "edit");
+            document.AddProblem("action", $"must be one of {string.Join(", ", RightsByAction.Keys)}", "edit");
             return null;
         }
 
         var request = new ChangeRequest(action)
         {
-            By = document.Text("by", note) ?? "",
-            Fingerprint = document.Text("fingerprint", word),
-            Reason = action is "pause" or "drain" ? document.Text("reason", note) ?? "" : "",
-            Until = action is "pause" && document.Instant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
-            Edit = Wants("edit", "set") && document.Child("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
-            Hour = Wants("spread", "hour") ? document.Instant("hour") : null,
-            Calendar = Wants("calendar", "calendar") ? ReadCalendar(document) : null,
-            Node = Wants("drain", "node") ? document.Text("node", word) : null,
+            By = document.ReadString("by", note) ?? "",
+            Fingerprint = document.ReadString("fingerprint", word),
+            Reason = action is "pause" or "drain" ? document.ReadString("reason", note) ?? "" : "",
+            Until = action is "pause" && document.ReadInstant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
+            Edit = HasRequiredMember("edit", "set") && document.ReadObject("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
+            Hour = HasRequiredMember("spread", "hour") ? document.ReadInstant("hour") : null,
+            Calendar = HasRequiredMember("calendar", "calendar") ? ReadCalendar(document) : null,
+            Node = HasRequiredMember("drain", "node") ? document.ReadString("node", word) : null,
         };
-        foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Problems(now))
-            document.Wrong(problem.Field, problem.Message, problem.Example);
+        foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Validate(now))
+            document.AddProblem(problem.Field, problem.Message, problem.Example);
         if (request.Hour is { } hour && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0))
-            document.Wrong("hour", "must be the start of a one-hour period, on a whole minute and within the next year");
-        if (action is not ("calendar" or "drain")) request = WithJobs(request, document);
-        document.Close();
+            document.AddProblem("hour", "must be the start of a one-hour period, on a whole minute and within the next year");
+        if (action is not ("calendar" or "drain")) request = ReadJobSelection(request, document);
+        document.ReportUnknownMembers();
         return request;
 
-        bool Wants(string of, string member)
+        bool HasRequiredMember(string forAction, string member)
         {
-            if (action == of && !document.Has(member)) document.Wrong(member, "is missing");
-            return action == of && document.Has(member);
+            if (action == forAction && !document.Has(member)) document.AddProblem(member, "is missing");
+            return action == forAction && document.Has(member);
         }
     }
 
     // An omitted filter must not select all jobs.
-    private static ChangeRequest WithJobs(ChangeRequest request, JobDocumentObject document)
+    private static ChangeRequest ReadJobSelection(ChangeRequest request, JobDocumentObject document)
     {
-        if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.Flag("all") == true }.Count(said => said) != 1)
-            document.Wrong("jobs", "must be selected in exactly one way: by name, with q and label, or with all", """["backup"]""");
-        var names = document.Texts("jobs", MaxNamed, new TextRule(4 * JobId.MaxLength, "backup"), """["backup"]""");
+        if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.ReadBoolean("all") == true }.Count(said => said) != 1)
+            document.AddProblem("jobs", "must be selected in exactly one way: by name, with q and label, or with all", """["backup"]""");
+        var names = document.ReadStrings("jobs", MaxNamedJobs, new TextRule(4 * JobId.MaxLength, "backup"), """["backup"]""");
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {
             if (JobId.TryOf(name, out var job)) jobs.Add(job);
-            else document.Wrong($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyNot(name)}", "backup");
+            else document.AddProblem($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyInvalid(name)}", "backup");
         }
 
-        var (search, text) = (document.Text("q", new TextRule(1000, "backup")), document.Text("label", new TextRule(1200, "team=billing")));
+        var (search, text) = (document.ReadString("q", new TextRule(1000, "backup")), document.ReadString("label", new TextRule(1200, "team=billing")));
         JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
-        if (text is not null && label is null) document.Wrong("label", "must be name=value", "team=billing");
-        if (search?.Trim() is "") document.Wrong("q", "must not be blank", "backup");
+        if (text is not null && label is null) document.AddProblem("label", "must be name=value", "team=billing");
+        if (search?.Trim() is "") document.AddProblem("q", "must not be blank", "backup");
         return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
     }
 
     private static CalendarDefinition? ReadCalendar(JobDocumentObject document)
     {
-        if (CalendarDocument.TryRead(document.Take("calendar")!.Value, null, out var calendar, out var problems)) return calendar;
-        foreach (var problem in problems) document.Wrong("calendar", problem.ToString());
+        if (CalendarDocument.TryRead(document.ReadRaw("calendar")!.Value, null, out var calendar, out var problems)) return calendar;
+        foreach (var problem in problems) document.AddProblem("calendar", problem.ToString());
         return null;
     }
 }

@@ -10,9 +10,9 @@ namespace Dcron.Core.Changes;
 public abstract record ChangeStep
 {
     /// <summary>The display name of the changed resource. For a job, this is just its name.</summary>
-    public abstract string Thing { get; }
+    public abstract string Subject { get; }
 
-    public abstract Right Needs { get; }
+    public abstract Right RequiredRight { get; }
 
     /// <param name="Before">Null if the job is restored from the trash.</param>
     /// <param name="After">Null if the job is deleted.</param>
@@ -21,9 +21,9 @@ public abstract record ChangeStep
         /// <summary>The job's pause when it was deleted. It is stored here because the trash does not keep every job.</summary>
         public Pause? Paused { get; init; }
 
-        public override string Thing => Name.Value;
+        public override string Subject => Name.Value;
 
-        public override Right Needs => Right.Edit;
+        public override Right RequiredRight => Right.Edit;
     }
 
     /// <param name="Before">Set only for an undo or a conditional step, where null means that the calendar did not exist.</param>
@@ -32,9 +32,9 @@ public abstract record ChangeStep
         /// <summary>Whether the step applies only if the calendar still equals <see cref="Before"/>.</summary>
         public bool IsConditional { get; init; }
 
-        public override string Thing => $"calendar {Name}";
+        public override string Subject => $"calendar {Name}";
 
-        public override Right Needs => Right.EditAll;
+        public override Right RequiredRight => Right.EditAll;
     }
 
     /// <summary>Sets a pause or drain, or removes it if <paramref name="After"/> is null.</summary>
@@ -44,40 +44,40 @@ public abstract record ChangeStep
         public Pause? Before { get; init; }
 
         /// <summary>Whether the current pause equals <see cref="Before"/>. A pause restored by an undo names its original author in parentheses.</summary>
-        public bool StartsFrom(Pause? present) =>
+        public bool MatchesBefore(Pause? present) =>
             Before is null || present is null
                 ? Before == present
-                : Alike(Before, present) && (Before.By == present.By || present.By.Contains($"({Before.By})", StringComparison.Ordinal));
+                : HaveSameReasonAndExpiry(Before, present) && (Before.By == present.By || present.By.Contains($"({Before.By})", StringComparison.Ordinal));
 
-        public bool LeadsTo(Pause? present) => After is null || present is null ? After == present : Alike(After, present);
+        public bool MatchesAfter(Pause? present) => After is null || present is null ? After == present : HaveSameReasonAndExpiry(After, present);
 
-        private static bool Alike(Pause one, Pause other) => one.Reason == other.Reason && Millis(one.Until) == Millis(other.Until);
+        private static bool HaveSameReasonAndExpiry(Pause one, Pause other) => one.Reason == other.Reason && ToMilliseconds(one.Until) == ToMilliseconds(other.Until);
 
         // The journal stores times with millisecond precision.
-        private static long? Millis(DateTimeOffset? at) => at?.ToUnixTimeMilliseconds();
+        private static long? ToMilliseconds(DateTimeOffset? at) => at?.ToUnixTimeMilliseconds();
     }
 
     public sealed record JobPause(JobId Name, Pause? After) : Hold(After)
     {
-        public override string Thing => Name.Value;
+        public override string Subject => Name.Value;
 
-        public override Right Needs => Right.Operate;
+        public override Right RequiredRight => Right.Operate;
     }
 
     /// <param name="Label">Null to pause or resume all jobs.</param>
     public sealed record LabelPause(JobLabel? Label, Pause? After) : Hold(After)
     {
-        public string Id => PauseRule.IdOf(Label);
+        public string Id => PauseRule.GetId(Label);
 
-        public override string Thing => Label is null ? "all jobs" : $"all jobs with label {Label}";
+        public override string Subject => Label is null ? "all jobs" : $"all jobs with label {Label}";
 
-        public override Right Needs => RequiredRights.ForPause(Id);
+        public override Right RequiredRight => RequiredRights.ForPause(Id);
     }
 
     public sealed record NodeDrain(string Node, Pause? After) : Hold(After)
     {
-        public override string Thing => $"node {Node}";
+        public override string Subject => $"node {Node}";
 
-        public override Right Needs => Right.Administer;
+        public override Right RequiredRight => Right.Administer;
     }
 }

@@ -30,10 +30,10 @@ public sealed record ChangeProgress(string RunId, int Count)
     public int Bytes => 64 + (3 * (Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length) + Unreached.Sum(node => node.Length)));
 
     /// <summary>A truncated copy for storage. Only the original request gets the full lists.</summary>
-    public ChangeProgress Abridged() => this with { Refused = Abridge(Refused), LeftOut = Abridge(LeftOut), Unreached = [.. Unreached.Take(MaxStoredRemarks)] };
+    public ChangeProgress ToTruncated() => this with { Refused = Truncate(Refused), LeftOut = Truncate(LeftOut), Unreached = [.. Unreached.Take(MaxStoredRemarks)] };
 
-    private static ImmutableArray<Remark> Abridge(ImmutableArray<Remark> remarks) =>
-        [.. remarks.Take(MaxStoredRemarks).Select(remark => remark with { Text = Excerpt.Within(remark.Text, 300) })];
+    private static ImmutableArray<Remark> Truncate(ImmutableArray<Remark> remarks) =>
+        [.. remarks.Take(MaxStoredRemarks).Select(remark => remark with { Text = Excerpt.Truncate(remark.Text, 300) })];
 }
 
 /// <summary>A recorded change without its steps. It holds no values of job definitions.</summary>
@@ -69,7 +69,7 @@ public sealed record ChangeSummary(ChangeHeader Header)
     /// <summary>Whether a node is applying or undoing the change, and has reported progress within <see cref="ChangeHistory.Lease"/>.</summary>
     public bool IsRunning { get; init; }
 
-    public ChangeProgress Latest => Undoing ?? Doing ?? new ChangeProgress("", Items) { Answered = Items, Done = Items, IsOver = true };
+    public ChangeProgress LatestProgress => Undoing ?? Doing ?? new ChangeProgress("", Items) { Answered = Items, Done = Items, IsOver = true };
 
     public bool CanUndo => !IsRunning && PendingItems > 0;
 
@@ -77,7 +77,7 @@ public sealed record ChangeSummary(ChangeHeader Header)
     public string State => (Undoing, IsRunning) switch
     {
         (null, true) => "doing",
-        (null, false) => Latest.Done == Latest.Count ? "done" : Latest is { Done: 0, IsOver: true } ? "not done" : "partly done",
+        (null, false) => LatestProgress.Done == LatestProgress.Count ? "done" : LatestProgress is { Done: 0, IsOver: true } ? "not done" : "partly done",
         (_, true) => "undoing",
         _ => PendingItems == 0 ? "undone" : IsPartlyReverted ? "partly undone" : "not undone",
     };

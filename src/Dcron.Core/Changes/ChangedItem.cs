@@ -15,12 +15,12 @@ public sealed record Reversal(ChangeStep? Step, string? Conflict = null);
 /// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.</summary>
 public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
 {
-    private const string NotKnown = "its earlier state was not recorded, because it was too large or was changed by two requests at once";
+    private const string UnknownStateConflict = "its earlier state was not recorded, because it was too large or was changed by two requests at once";
 
     private delegate bool Reader<T>(JsonElement root, out T? document, out IReadOnlyList<Problem> problems);
 
-    /// <summary>The same text as <see cref="ChangeStep.Thing"/>.</summary>
-    public string Thing => Target switch
+    /// <summary>The same text as <see cref="ChangeStep.Subject"/>.</summary>
+    public string Subject => Target switch
     {
         StepTarget.Calendar => $"calendar {Name}",
         StepTarget.NodeDrain => $"node {Name}",
@@ -31,7 +31,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
 
     /// <summary>The undo order. A calendar must exist while jobs refer to it, and a job must exist before it is paused.</summary>
-    public int Phase => Target switch { StepTarget.Calendar => IsNew ? 3 : 0, StepTarget.Job => 1, _ => 2 };
+    public int UndoPhase => Target switch { StepTarget.Calendar => IsNew ? 3 : 0, StepTarget.Job => 1, _ => 2 };
 
     public string Verb => (Target, Steps[^1].Action) switch
     {
@@ -48,7 +48,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     private IEnumerable<RecordedStep> OwnSteps => Steps.Where(step => step.Target == Target);
 
     /// <summary>Groups steps into items, sorted in undo order.</summary>
-    public static ImmutableArray<ChangedItem> Of(IEnumerable<RecordedStep> steps)
+    public static ImmutableArray<ChangedItem> FromSteps(IEnumerable<RecordedStep> steps)
     {
         var created = new HashSet<string>(StringComparer.Ordinal);
         // Group a new job's pause with the job. Otherwise an undo that cannot delete the job would still resume it.
@@ -57,14 +57,14 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }) created.Add(step.Name);
             return (Target: step.Target == StepTarget.JobPause && created.Contains(step.Name) ? StepTarget.Job : step.Target, step.Name);
         });
-        return [.. groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group])).OrderBy(item => item.Phase)];
+        return [.. groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group])).OrderBy(item => item.UndoPhase)];
     }
 
     /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
-    public static string TitleOf(IReadOnlyList<ChangedItem> items)
+    public static string BuildTitle(IReadOnlyList<ChangedItem> items)
     {
         var verb = items.Select(item => item.Verb).Distinct().ToList() is [var only] ? only : "Change";
-        var things = items.Select(item => item.Thing).Distinct().ToList();
+        var things = items.Select(item => item.Subject).Distinct().ToList();
         return things is [var one] ? $"{verb} {one}" : $"{verb} {things.Count:N0} {(items.All(item => item.IsJob) ? "jobs" : "items")}";
     }
 
@@ -93,7 +93,7 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     /// <summary>Reverts a pause or drain. The step is compared with the current state later, when it is executed.</summary>
     public Reversal RevertHold()
     {
-        if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, NotKnown);
+        if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, UnknownStateConflict);
         var first = JsonNode.Parse(Steps[0].Data)!;
         var (earlier, made) = (RecordedStep.ReadPause(first["before"]), RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]));
         ChangeStep.Hold hold = Target switch
@@ -114,13 +114,13 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
             switch (step.Action)
             {
                 case StepAction.Created or StepAction.Restored:
-                    if (state is not null && RecordedStep.HashOf(write(state)) != step.Data)
+                    if (state is not null && RecordedStep.HashDocument(write(state)) != step.Data)
                         return (present, "it was edited later, so it is not deleted; undo that edit first");
                     state = null;
                     break;
                 case StepAction.Deleted:
                     if (!read(JsonElement.Parse(step.Data).GetProperty("document"), out var deleted, out var problems))
-                        return (present, $"its recorded definition is no longer valid: see {FieldsOf(problems)}");
+                        return (present, $"its recorded definition is no longer valid: see {FormatFieldNames(problems)}");
                     if (state is not null && !state.Equals(deleted))
                         return (present, $"another {(Target == StepTarget.Job ? "job" : "calendar")} with this name now exists");
                     state = deleted;
@@ -131,17 +131,17 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
                     var (document, conflicts) = FieldPatch.Parse(step.Data).Revert(JsonNode.Parse(write(state))!.AsObject());
                     kept.AddRange(conflicts);
                     if (!read(JsonElement.Parse(document.ToJsonString()), out state, out problems))
-                        return (present, $"the old values are not valid together with a later edit: see {FieldsOf(problems)}");
+                        return (present, $"the old values are not valid together with a later edit: see {FormatFieldNames(problems)}");
                     break;
                 default:
-                    return (present, NotKnown);
+                    return (present, UnknownStateConflict);
             }
         }
 
         if (kept.Count == 0) return (state, null);
         var rest = Equals(state, present) ? "" : "; other fields are reverted";
-        return (state, $"a later edit of {NameList.Some([.. kept.Distinct()])} is kept{rest}");
+        return (state, $"a later edit of {NameList.Summarize([.. kept.Distinct()])} is kept{rest}");
     }
 
-    private static string FieldsOf(IReadOnlyList<Problem> problems) => NameList.Some([.. problems.Select(problem => problem.Field).Distinct()]);
+    private static string FormatFieldNames(IReadOnlyList<Problem> problems) => NameList.Summarize([.. problems.Select(problem => problem.Field).Distinct()]);
 }

@@ -9,7 +9,7 @@ namespace Dcron.Core.Changes;
 /// </summary>
 public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
 {
-    public static FieldPatch Between(JsonObject before, JsonObject after) => new([.. DocumentChanges.Between(before, after).SelectMany(Leaves)]);
+    public static FieldPatch Between(JsonObject before, JsonObject after) => new([.. DocumentChanges.Between(before, after).SelectMany(SplitIntoLeafChanges)]);
 
     public static FieldPatch Parse(string json) => new(
     [
@@ -27,8 +27,8 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
     /// <returns>The reverted document, and the fields that a later edit gave a third value.</returns>
     public (JsonObject Document, IReadOnlyList<string> Conflicts) Revert(JsonObject present)
     {
-        var open = Fields.Where(field => !Has(present, field.Path, field.Before)).ToList();
-        var conflicts = open.FindAll(field => !Has(present, field.Path, field.After));
+        var open = Fields.Where(field => !HasValueAt(present, field.Path, field.Before)).ToList();
+        var conflicts = open.FindAll(field => !HasValueAt(present, field.Path, field.After));
         // Never revert a job's work partially: mixing two versions could produce an unintended command.
         var keepsWork = conflicts.Exists(field => field.Path[0] == "work");
         var reverted = open.Except(conflicts).Where(field => !keepsWork || field.Path[0] != "work").ToList();
@@ -38,13 +38,13 @@ public sealed record FieldPatch(IReadOnlyList<DocumentChange> Fields)
     }
 
     // Documents omit empty objects, so without this split, adding the first label would count as changing all labels.
-    private static IEnumerable<DocumentChange> Leaves(DocumentChange change) =>
+    private static IEnumerable<DocumentChange> SplitIntoLeafChanges(DocumentChange change) =>
         change is { Before: null, After: JsonObject { Count: > 0 } } or { Before: JsonObject { Count: > 0 }, After: null }
             ? DocumentChanges.Between(change.Before as JsonObject ?? [], change.After as JsonObject ?? [])
-                .SelectMany(member => Leaves(member with { Path = [.. change.Path, .. member.Path] }))
+                .SelectMany(member => SplitIntoLeafChanges(member with { Path = [.. change.Path, .. member.Path] }))
             : [change];
 
-    private static bool Has(JsonNode? node, IReadOnlyList<string> path, JsonNode? value)
+    private static bool HasValueAt(JsonNode? node, IReadOnlyList<string> path, JsonNode? value)
     {
         foreach (var name in path)
         {

@@ -13,7 +13,7 @@ public sealed record ForecastInput(
     /// <summary>The end of each job's current cooldown.</summary>
     public IReadOnlyDictionary<JobId, DateTimeOffset> Cooldowns { get; init; } = ImmutableDictionary<JobId, DateTimeOffset>.Empty;
 
-    public static ForecastInput Of(
+    public static ForecastInput FromViews(
         IReadOnlyCollection<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
         jobs.Where(job => job.Fault is null).ToDictionary(job => job.Definition.Name, job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)),
         nodes, calendars, new PauseRules(0, pauses))
@@ -22,7 +22,7 @@ public sealed record ForecastInput(
     };
 
     /// <summary>Simulates the steps. As in a real change, a step is skipped if its job has been modified since.</summary>
-    public ForecastInput After(IEnumerable<ChangeStep> steps)
+    public ForecastInput WithStepsApplied(IEnumerable<ChangeStep> steps)
     {
         var (jobs, nodes, calendars, pauses) = (Jobs.ToDictionary(), Nodes, Calendars, Pauses);
         foreach (var step in steps)
@@ -33,7 +33,7 @@ public sealed record ForecastInput(
                     if (x.After is null) jobs.Remove(x.Name);
                     else jobs[x.Name] = (x.After, x.Before is null ? x.Paused : job.Pause);
                     break;
-                case ChangeStep.JobPause x when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.StartsFrom(job.Pause)):
+                case ChangeStep.JobPause x when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.MatchesBefore(job.Pause)):
                     jobs[x.Name] = (job.Definition, x.After);
                     break;
                 case ChangeStep.LabelPause x:

@@ -8,9 +8,9 @@ namespace Dcron.Core.Changes;
 public static class Holds
 {
     /// <summary>The job's own pause, ignoring pauses by label.</summary>
-    public static Pause? Of(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
+    public static Pause? FromJob(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
 
-    public static Pause? Of(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };
+    public static Pause? FromRule(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };
 
-    public static Pause? Of(Drain? drain) => drain is null ? null : new Pause(drain.At, drain.Reason) { By = drain.By };
+    public static Pause? FromDrain(Drain? drain) => drain is null ? null : new Pause(drain.At, drain.Reason) { By = drain.By };
 }

@@ -6,7 +6,7 @@ namespace Dcron.Core.Changes;
 public static class OwnerText
 {
     /// <summary>Parses the line into the owner object of a job document.</summary>
-    public static JsonObject Read(string line) => line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
+    public static JsonObject Parse(string line) => line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
     {
         ["none"] => new JsonObject(),
         [var name, var email, ""] => new JsonObject { ["name"] = name, ["email"] = email },

@@ -20,8 +20,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
     /// <summary>A hash of the title, the affected resources, and the old and new job definitions.</summary>
     public string Fingerprint() => Steps
-        .Select(step => step is ChangeStep.Job job ? Document(job.Before) + Document(job.After) : step.Thing)
-        .Aggregate(StableHash.Of(Title), (sum, text) => unchecked(sum + StableHash.Of(text)))
+        .Select(step => step is ChangeStep.Job job ? ToJsonOrEmpty(job.Before) + ToJsonOrEmpty(job.After) : step.Subject)
+        .Aggregate(StableHash.Compute(Title), (sum, text) => unchecked(sum + StableHash.Compute(text)))
         .ToString("x16", CultureInfo.InvariantCulture);
 
     public static Proposal Edit(JobView present, JobDefinition wanted) =>
@@ -38,7 +38,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
             else if (!edited.Equals(job)) steps.Add(new ChangeStep.Job(job.Name, job, edited));
         }
 
-        return OfJobs($"Edit {edit.Fields} of", steps) with { LeftOut = [.. left] };
+        return ForJobs($"Edit {edit.FieldNames} of", steps) with { LeftOut = [.. left] };
     }
 
     /// <summary>Jobs that are already paused for at least as long keep their pause and its reason.</summary>
@@ -48,13 +48,13 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         foreach (var job in jobs)
         {
             if (Pauses.WhyKept(job.Pause, until) is { } kept) left.Add(new Remark(job.Definition.Name.Value, kept));
-            else steps.Add(new ChangeStep.JobPause(job.Definition.Name, Held(reason, by, until)));
+            else steps.Add(new ChangeStep.JobPause(job.Definition.Name, CreatePause(reason, by, until)));
         }
 
-        return OfJobs("Pause", steps) with { LeftOut = [.. left] };
+        return ForJobs("Pause", steps) with { LeftOut = [.. left] };
     }
 
-    public static Proposal Resume(IEnumerable<JobView> jobs) => OfJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
+    public static Proposal Resume(IEnumerable<JobView> jobs) => ForJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
 
     /// <summary>Jobs of watched crontabs are left out, because no undo could restore them.</summary>
     public static Proposal Delete(IEnumerable<JobView> jobs)
@@ -66,39 +66,39 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
             else steps.Add(new ChangeStep.Job(job.Name, job, null));
         }
 
-        return OfJobs("Delete", steps) with { LeftOut = [.. left] };
+        return ForJobs("Delete", steps) with { LeftOut = [.. left] };
     }
 
     /// <param name="label">Null to pause all jobs.</param>
     public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>
-        OfOne("Pause", new ChangeStep.LabelPause(label, Held(reason, by, until)));
+        ForStep("Pause", new ChangeStep.LabelPause(label, CreatePause(reason, by, until)));
 
-    public static Proposal Lift(PauseRule rule) => OfOne("Resume", new ChangeStep.LabelPause(rule.Label, null));
+    public static Proposal RemovePauseRule(PauseRule rule) => ForStep("Resume", new ChangeStep.LabelPause(rule.Label, null));
 
-    public static Proposal PutCalendar(CalendarDefinition calendar) => OfOne("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
+    public static Proposal PutCalendar(CalendarDefinition calendar) => ForStep("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
 
     /// <summary>A conditional save. It is rejected if the calendar was created, changed or deleted since <paramref name="seen"/> was read.</summary>
     public static Proposal EditCalendar(CalendarDefinition? seen, CalendarDefinition wanted) =>
-        OfOne("Save", new ChangeStep.Calendar(wanted.Name, seen, wanted) { IsConditional = true });
+        ForStep("Save", new ChangeStep.Calendar(wanted.Name, seen, wanted) { IsConditional = true });
 
-    public static Proposal DeleteCalendar(CalendarId calendar) => OfOne("Delete", new ChangeStep.Calendar(calendar, null, null));
+    public static Proposal DeleteCalendar(CalendarId calendar) => ForStep("Delete", new ChangeStep.Calendar(calendar, null, null));
 
     public static Proposal Drain(string node, string reason, string by) =>
-        new($"Drain {node}", [new ChangeStep.NodeDrain(node, Held(reason, by, null))]);
+        new($"Drain {node}", [new ChangeStep.NodeDrain(node, CreatePause(reason, by, null))]);
 
     public static Proposal Undrain(string node) => new($"Undrain {node}", [new ChangeStep.NodeDrain(node, null)]);
 
-    internal static Proposal OfJobs(string order, IEnumerable<ChangeStep> steps)
+    internal static Proposal ForJobs(string verb, IEnumerable<ChangeStep> steps)
     {
         var all = steps.ToImmutableArray();
-        return all is [var one] ? OfOne(order, one) : new Proposal($"{order} {all.Length:N0} jobs", all);
+        return all is [var one] ? ForStep(verb, one) : new Proposal($"{verb} {all.Length:N0} jobs", all);
     }
 
-    private static string Document(JobDefinition? job) => job is null ? "" : JobDocument.ToJson(job);
+    private static string ToJsonOrEmpty(JobDefinition? job) => job is null ? "" : JobDocument.ToJson(job);
 
-    private static Proposal OfOne(string order, ChangeStep step) => new($"{order} {step.Thing}", [step]);
+    private static Proposal ForStep(string verb, ChangeStep step) => new($"{verb} {step.Subject}", [step]);
 
-    private static Pause Held(string reason, string by, DateTimeOffset? until) => new(default, reason) { By = by, Until = until };
+    private static Pause CreatePause(string reason, string by, DateTimeOffset? until) => new(default, reason) { By = by, Until = until };
 }
 
 /// <summary>Explains why an item of a change was skipped or rejected.</summary>

@@ -58,32 +58,32 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     public int Bytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
 
     /// <summary>Predicts the steps that a command will cause, given the job's current state.</summary>
-    public static IReadOnlyList<RecordedStep> Expected(JobCommand command, JobView? present)
+    public static IReadOnlyList<RecordedStep> PredictSteps(JobCommand command, JobView? present)
     {
-        var (name, own) = (command.Job.Value, Holds.Of(present));
+        var (name, own) = (command.Job.Value, Holds.FromJob(present));
         return (command, present) switch
         {
-            (JobCommand.Put put, null) => [Created(put)],
+            (JobCommand.Put put, null) => [ForCreation(put)],
             (_, null) => [],
             (JobCommand.Put { Expected: { } seen }, _) when seen == JobVersion.Absent => [],
             (JobCommand.Put put, _) =>
             [
-                .. OfDocument(StepTarget.Job, name, present.Definition, put.Definition, JobDocument.ToJson),
-                .. OfHold(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
+                .. ForDocument(StepTarget.Job, name, present.Definition, put.Definition, JobDocument.ToJson),
+                .. ForHold(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
             ],
-            (JobCommand.Delete, _) => [Deleted(StepTarget.Job, name, JobDocument.ToJson(present.Definition), own)],
-            (JobCommand.Pause asked, _) => OfHold(StepTarget.JobPause, name, own, new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }),
-            (JobCommand.Resume, _) => OfHold(StepTarget.JobPause, name, own, null),
+            (JobCommand.Delete, _) => [ForDeletion(StepTarget.Job, name, JobDocument.ToJson(present.Definition), own)],
+            (JobCommand.Pause asked, _) => ForHold(StepTarget.JobPause, name, own, new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }),
+            (JobCommand.Resume, _) => ForHold(StepTarget.JobPause, name, own, null),
             _ => [],
         };
     }
 
     /// <summary>The steps that the command caused. The reply's revision reveals any concurrent edit since <paramref name="present"/> was read.</summary>
-    public static IReadOnlyList<RecordedStep> Actual(JobCommand command, JobView? present, IReadOnlyList<RecordedStep> expected, JobReply reply)
+    public static IReadOnlyList<RecordedStep> GetActualSteps(JobCommand command, JobView? present, IReadOnlyList<RecordedStep> expected, JobReply reply)
     {
         if (reply is not JobReply.Accepted { Change: not JobChange.None } accepted) return [];
         if (command is JobCommand.Put put && accepted.Change == JobChange.Created)
-            return expected is [{ Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }] ? expected : [Created(put)];
+            return expected is [{ Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }] ? expected : [ForCreation(put)];
         var isDefinition = command is JobCommand.Put or JobCommand.Delete;
         var edits = command is JobCommand.Put ? expected.Count(step => step.Target == StepTarget.Job) : 0;
         return expected.Count > 0 && (!isDefinition || accepted.Revision == present?.Revision + edits)
@@ -91,16 +91,16 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
             : [new RecordedStep(isDefinition ? StepTarget.Job : StepTarget.JobPause, command.Job.Value, StepAction.Unknown, "")];
     }
 
-    public static IReadOnlyList<RecordedStep> OfCalendar(CalendarId name, CalendarDefinition? before, CalendarDefinition? after) =>
-        OfDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
+    public static IReadOnlyList<RecordedStep> ForCalendar(CalendarId name, CalendarDefinition? before, CalendarDefinition? after) =>
+        ForDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
 
     /// <param name="label">Null for the pause of all jobs.</param>
-    public static IReadOnlyList<RecordedStep> OfLabelPause(JobLabel? label, Pause? before, Pause? after) =>
-        OfHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
+    public static IReadOnlyList<RecordedStep> ForLabelPause(JobLabel? label, Pause? before, Pause? after) =>
+        ForHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
 
-    public static IReadOnlyList<RecordedStep> OfDrain(string node, Pause? before, Pause? after) => OfHold(StepTarget.NodeDrain, node, before, after);
+    public static IReadOnlyList<RecordedStep> ForDrain(string node, Pause? before, Pause? after) => ForHold(StepTarget.NodeDrain, node, before, after);
 
-    internal static string HashOf(string document) => $"{StableHash.Of(document):x16}";
+    internal static string HashDocument(string document) => $"{StableHash.Compute(document):x16}";
 
     internal static Pause? ReadPause(JsonNode? pause)
     {
@@ -114,7 +114,7 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         };
     }
 
-    private static JsonObject? Write(Pause? pause) => pause is null ? null : new JsonObject
+    private static JsonObject? WritePause(Pause? pause) => pause is null ? null : new JsonObject
     {
         ["reason"] = pause.Reason,
         ["by"] = pause.By,
@@ -122,31 +122,31 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
         ["byAdministrator"] = pause.ByAdministrator,
     };
 
-    private static RecordedStep Created(JobCommand.Put put) =>
-        new(StepTarget.Job, put.Job.Value, put.Restores is null ? StepAction.Created : StepAction.Restored, HashOf(JobDocument.ToJson(put.Definition)));
+    private static RecordedStep ForCreation(JobCommand.Put put) =>
+        new(StepTarget.Job, put.Job.Value, put.Restores is null ? StepAction.Created : StepAction.Restored, HashDocument(JobDocument.ToJson(put.Definition)));
 
     // Store the document, because the trash keeps no ephemeral jobs and only one job per name.
-    private static RecordedStep Deleted(StepTarget target, string name, string document, Pause? pause) =>
-        Of(target, name, StepAction.Deleted, new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = Write(pause) });
+    private static RecordedStep ForDeletion(StepTarget target, string name, string document, Pause? pause) =>
+        CreateWithinSizeLimit(target, name, StepAction.Deleted, new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = WritePause(pause) });
 
-    private static IReadOnlyList<RecordedStep> OfDocument<T>(StepTarget target, string name, T? before, T? after, Func<T, string> write)
+    private static IReadOnlyList<RecordedStep> ForDocument<T>(StepTarget target, string name, T? before, T? after, Func<T, string> write)
         where T : class
     {
         if (Equals(before, after)) return [];
-        if (before is null) return [new RecordedStep(target, name, StepAction.Created, HashOf(write(after!)))];
-        if (after is null) return [Deleted(target, name, write(before), pause: null)];
+        if (before is null) return [new RecordedStep(target, name, StepAction.Created, HashDocument(write(after!)))];
+        if (after is null) return [ForDeletion(target, name, write(before), pause: null)];
         var patch = FieldPatch.Between(JsonNode.Parse(write(before))!.AsObject(), JsonNode.Parse(write(after))!.AsObject());
-        return [Of(target, name, StepAction.Edited, patch.ToJson())];
+        return [CreateWithinSizeLimit(target, name, StepAction.Edited, patch.ToJson())];
     }
 
-    private static IReadOnlyList<RecordedStep> OfHold(StepTarget target, string name, Pause? before, Pause? after, JobLabel? label = null)
+    private static IReadOnlyList<RecordedStep> ForHold(StepTarget target, string name, Pause? before, Pause? after, JobLabel? label = null)
     {
         if ((before?.Reason, before?.By, before?.Until) == (after?.Reason, after?.By, after?.Until)) return [];
-        var data = new JsonObject { ["before"] = Write(before), ["after"] = Write(after) };
+        var data = new JsonObject { ["before"] = WritePause(before), ["after"] = WritePause(after) };
         if (label is { } known) data["label"] = new JsonArray(known.Name, known.Value);
-        return [Of(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
+        return [CreateWithinSizeLimit(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
     }
 
-    private static RecordedStep Of(StepTarget target, string name, StepAction action, JsonNode data) =>
+    private static RecordedStep CreateWithinSizeLimit(StepTarget target, string name, StepAction action, JsonNode data) =>
         new RecordedStep(target, name, action, data.ToJsonString(Compact)) is { Bytes: <= MaxBytes } step ? step : new(target, name, StepAction.Unknown, "");
 }

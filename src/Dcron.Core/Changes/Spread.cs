@@ -9,49 +9,49 @@ namespace Dcron.Core.Changes;
 
 /// <summary>Evens out a busy hour by moving its jobs, longest first, to the least loaded minutes. A job stays within its hour and never starts earlier, because its input may not be ready.</summary>
 /// <param name="Before">The number of running jobs in each minute of this hour and the next.</param>
-/// <param name="Unknown">The number of jobs in the hour without a recent success. Each is assumed to take one minute.</param>
-/// <param name="Uncounted">The number of jobs omitted from both curves because there were too many due times.</param>
-public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, ImmutableArray<int> After, Proposal Proposal, int Unknown, int Uncounted)
+/// <param name="JobsWithoutDuration">The number of jobs in the hour without a recent success. Each is assumed to take one minute.</param>
+/// <param name="UncountedJobs">The number of jobs omitted from both curves because there were too many due times.</param>
+public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, ImmutableArray<int> After, Proposal Proposal, int JobsWithoutDuration, int UncountedJobs)
 {
-    public const int Hour = 60;
-    public const int Minutes = 2 * Hour;
+    public const int MinutesPerHour = 60;
+    public const int CurveMinutes = 2 * MinutesPerHour;
 
     /// <summary>The highest number of running jobs in any minute of the hour.</summary>
-    public int PeakBefore => Before[..Hour].Max();
+    public int PeakBefore => Before[..MinutesPerHour].Max();
 
-    public int PeakAfter => After[..Hour].Max();
+    public int PeakAfter => After[..MinutesPerHour].Max();
 
     /// <param name="jobs">All jobs, because those that stay in place also add load.</param>
     /// <param name="mayMove">Selects the jobs that may be moved.</param>
-    public static Spread Of(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
+    public static Spread Compute(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
     {
-        var outlook = new ForecastWindow(situation, from.AddMinutes(-Hour).AddTicks(-1), from.AddMinutes(Minutes).AddTicks(-1), DuePlan.MaxDueTimes);
-        var (load, joined) = (new Load(), Joined(situation));
+        var outlook = new ForecastWindow(situation, from.AddMinutes(-MinutesPerHour).AddTicks(-1), from.AddMinutes(CurveMinutes).AddTicks(-1), DuePlan.MaxDueTimes);
+        var (load, joined) = (new Load(), FindJobsUpstreamOfJoins(situation));
         var (movable, left) = (new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>(), new List<Remark>());
         var (unknown, uncounted) = (0, 0);
         foreach (var view in jobs.Where(view => view.Definition.Schedule is not AfterSchedule))
         {
-            var (job, runs) = (view.Definition, outlook.Runs(outlook.Of(view.Definition.Name)));
+            var (job, runs) = (view.Definition, outlook.GetRuns(outlook.FindEntry(view.Definition.Name)));
             if (runs is null) uncounted++;
             if (runs is null or []) continue;
-            var length = UsualLength(view);
-            var starts = OneAMinute(runs).Select(due => (int)Math.Floor((job.StartOf(due) - from).TotalMinutes)).Order().ToList();
+            var length = MedianDuration(view);
+            var starts = FirstRunPerMinute(runs).Select(due => (int)Math.Floor((job.GetPlannedStart(due) - from).TotalMinutes)).Order().ToList();
             var takes = Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0));
-            var busy = Load.Busy(starts, takes);
+            var busy = Load.GetBusyMinutes(starts, takes);
             load.Add(busy, 0, 1);
-            if (starts.FindAll(start => start is >= 0 and < Hour) is not [var first, ..]) continue;
+            if (starts.FindAll(start => start is >= 0 and < MinutesPerHour) is not [var first, ..]) continue;
             if (length is null) unknown++;
             if (!mayMove(job)) continue;
-            if (CronMinute.Number(CronMinute.Of(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.None));
-            else if (WhyItStays(job, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
-            else movable.Add((job, busy, minute, Room(minute, first, takes)));
+            if (CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.NoSingleMinuteReason));
+            else if (WhyNotMovable(job, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
+            else movable.Add((job, busy, minute, MaxDelayMinutes(minute, first, takes)));
         }
 
         var (before, steps) = (load.Curve, new List<ChangeStep>());
         foreach (var one in movable) load.Add(one.Busy, 0, -1);
         foreach (var (job, busy, minute, room) in movable.OrderByDescending(one => one.Busy.Length).ThenBy(one => one.Room).ThenBy(one => one.Job.Name))
         {
-            var delay = load.Calmest(busy, room);
+            var delay = load.FindBestDelay(busy, room);
             if (delay > 0 && new JobEdit { Minute = $"{minute + delay}" }.TryApply(job, out var moved, out _))
                 steps.Add(new ChangeStep.Job(job.Name, job, moved));
             else
@@ -59,26 +59,26 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
             load.Add(busy, delay, 1);
         }
 
-        var helps = load.Curve[..Hour].Max() < before[..Hour].Max() && load.Curve.Max() <= before.Max();
-        var proposal = Proposal.OfJobs("Spread", helps ? steps : []) with { LeftOut = [.. left] };
+        var helps = load.Curve[..MinutesPerHour].Max() < before[..MinutesPerHour].Max() && load.Curve.Max() <= before.Max();
+        var proposal = Proposal.ForJobs("Spread", helps ? steps : []) with { LeftOut = [.. left] };
         return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
     }
 
     /// <summary>Why the proposal is too stale to apply, or null if it is still valid.</summary>
-    public string? WhyNotAt(DateTimeOffset now) =>
+    public string? WhyStale(DateTimeOffset now) =>
         Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now)) is { } late
-            ? $"No changes were made: '{late.Thing}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
+            ? $"No changes were made: '{late.Subject}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
             : null;
 
     // A job must finish within the hour, or start in its first half if it is long. Otherwise the peak would only move to the next hour.
-    private static int Room(int minute, int start, int takes) => Math.Clamp(Hour - Math.Min(takes, Hour / 2) - start, 0, Hour - 1 - minute);
+    private static int MaxDelayMinutes(int minute, int start, int takes) => Math.Clamp(MinutesPerHour - Math.Min(takes, MinutesPerHour / 2) - start, 0, MinutesPerHour - 1 - minute);
 
     // Measured from the planned start, so it includes any wait for a slot. Backfills end days after their due time and are ignored.
-    private static TimeSpan? UsualLength(JobView job)
+    private static TimeSpan? MedianDuration(JobView job)
     {
         var durations = job.Last
             .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
-            .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
+            .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.GetPlannedStart(last.Execution.Due) : last.Execution.Due))
             .Where(duration => duration >= TimeSpan.Zero && duration < Forecast.Span)
             .Order()
             .ToList();
@@ -88,12 +88,12 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     }
 
     // Uses binary search because thousands of jobs may share the same ten thousand due times.
-    private static IEnumerable<DateTimeOffset> OneAMinute(DateTimeOffset[] runs)
+    private static IEnumerable<DateTimeOffset> FirstRunPerMinute(DateTimeOffset[] runs)
     {
         for (var i = 0; i < runs.Length; i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))) yield return runs[i];
     }
 
-    private static string? WhyItStays(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
+    private static string? WhyNotMovable(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
         if (WatchedJobs.WhyReadOnly(job) is { } watched) return watched;
         if (job.Jitter > TimeSpan.Zero) return "it is already spread by its jitter";
@@ -104,10 +104,10 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     // Jobs that run every hour are exempt. They have always just been due, so they could never be moved.
     private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
-        CronMinute.Number(CronMinute.Of(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now
+        CronMinute.ParseNumber(CronMinute.FromSchedule(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - MinutesPerHour)) is { } due && due <= now
         && !Enumerable.Range(0, TimeSpan.HoursPerDay).All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
 
-    private static HashSet<JobId> Joined(ForecastInput situation)
+    private static HashSet<JobId> FindJobsUpstreamOfJoins(ForecastInput situation)
     {
         var joined = situation.Jobs.Keys.Select(Parents).Where(parents => parents.Length > 1).SelectMany(parents => parents).ToHashSet();
         for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job);)
@@ -120,31 +120,31 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     /// <summary>The number of running jobs per minute, from an hour before the curve until an hour after it.</summary>
     private sealed class Load
     {
-        private readonly int[] jobs = new int[Hour + Minutes + Hour];
+        private readonly int[] jobs = new int[MinutesPerHour + CurveMinutes + MinutesPerHour];
 
-        public ImmutableArray<int> Curve => [.. jobs.AsSpan(Hour, Minutes)];
+        public ImmutableArray<int> Curve => [.. jobs.AsSpan(MinutesPerHour, CurveMinutes)];
 
         /// <summary>The distinct minutes in which a job is running.</summary>
-        public static int[] Busy(List<int> starts, int length)
+        public static int[] GetBusyMinutes(List<int> starts, int length)
         {
-            var (busy, minute) = (new List<int>(), -Hour);
+            var (busy, minute) = (new List<int>(), -MinutesPerHour);
             foreach (var start in starts)
-                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, Minutes); minute++) busy.Add(minute);
+                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, CurveMinutes); minute++) busy.Add(minute);
             return [.. busy];
         }
 
         public void Add(int[] busy, int delay, int count)
         {
-            foreach (var minute in busy) jobs[Hour + minute + delay] += count;
+            foreach (var minute in busy) jobs[MinutesPerHour + minute + delay] += count;
         }
 
         /// <summary>The shortest delay that minimizes the overlap with other jobs.</summary>
-        public int Calmest(int[] busy, int room) => Enumerable.Range(0, room + 1).MinBy(delay => Met(busy, delay));
+        public int FindBestDelay(int[] busy, int maxDelay) => Enumerable.Range(0, maxDelay + 1).MinBy(delay => CountOverlaps(busy, delay));
 
-        private long Met(int[] busy, int delay)
+        private long CountOverlaps(int[] busy, int delay)
         {
             var met = 0L;
-            foreach (var minute in busy) met += jobs[Hour + minute + delay];
+            foreach (var minute in busy) met += jobs[MinutesPerHour + minute + delay];
             return met;
         }
     }

@@ -38,7 +38,7 @@ internal sealed class StoredChange
 
     public ChangeSummary Summarize(DateTimeOffset now)
     {
-        if (!isCounted && !summary.IsTooLarge) Count();
+        if (!isCounted && !summary.IsTooLarge) RecountItems();
         return summary with { IsRunning = (summary.Undoing ?? summary.Doing) is { IsOver: false } && now - reportedAt < ChangeHistory.Lease };
     }
 
@@ -46,9 +46,9 @@ internal sealed class StoredChange
     {
         if (!update.Steps.IsEmpty) (LastStepAt, summary) = (update.Header.At, summary with { PrecedesGap = false });
         foreach (var step in update.Steps) Add(step);
-        foreach (var id in update.Withdrawn) Close(id, StepState.Withdrawn);
-        foreach (var id in update.Reverted) Close(id, StepState.Reverted);
-        if (stepBytes > ChangeHistory.MaxChangeBytes) Discard();
+        foreach (var id in update.Withdrawn) CloseStep(id, StepState.Withdrawn);
+        foreach (var id in update.Reverted) CloseStep(id, StepState.Reverted);
+        if (stepBytes > ChangeHistory.MaxChangeBytes) DiscardSteps();
         if (update.Doing is { } doing) (summary, reportedAt) = (summary with { Doing = doing }, now);
         if (update.Undoing is not { } undoing || (undoing.RunId != summary.Undoing?.RunId && !Summarize(now).CanUndo)) return;
         var isPartly = summary.IsPartlyReverted || undoing.Refused.Any(remark => remark.IsPartial);
@@ -64,7 +64,7 @@ internal sealed class StoredChange
     }
 
     // Drop the data as soon as no undo needs it, because it may contain secrets.
-    private void Close(long id, StepState state)
+    private void CloseStep(long id, StepState state)
     {
         if (!positions.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step) return;
         steps[position] = step with { State = state, Data = "" };
@@ -74,24 +74,24 @@ internal sealed class StoredChange
     }
 
     // Discard all steps, or a partial undo would look like a complete one.
-    private void Discard()
+    private void DiscardSteps()
     {
-        Count();
+        RecountItems();
         summary = summary with { IsTooLarge = true, PendingItems = 0, Title = Header.Title.Length > 0 ? Header.Title : $"{summary.Title} or more" };
         steps.Clear();
         positions.Clear();
         stepBytes = 0;
     }
 
-    private void Count()
+    private void RecountItems()
     {
-        var items = ChangedItem.Of(steps.Where(step => step.State != StepState.Withdrawn));
+        var items = ChangedItem.FromSteps(steps.Where(step => step.State != StepState.Withdrawn));
         summary = summary with
         {
-            Title = Header.Title.Length > 0 ? Header.Title : ChangedItem.TitleOf(items),
+            Title = Header.Title.Length > 0 ? Header.Title : ChangedItem.BuildTitle(items),
             Items = items.Length,
             PendingItems = items.Count(item => item.Steps.Any(step => step.State == StepState.Applied)),
-            Examples = [.. items.Select(item => item.Thing).Distinct().Take(MaxExamples)],
+            Examples = [.. items.Select(item => item.Subject).Distinct().Take(MaxExamples)],
             IsAboutJobs = items.All(item => item.IsJob),
         };
         isCounted = true;

@@ -56,7 +56,7 @@ public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFi
     /// <summary>Finds a field by its name or configuration key.</summary>
     public static ChannelField? Find(string name) => All.FirstOrDefault(field => field.Name == name || field.Key == name);
 
-    public static ImmutableArray<string> Items(string value) => [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
+    public static ImmutableArray<string> SplitItems(string value) => [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
 
     public bool AppliesTo(string type) => Types?.Contains(type) != false;
 }

@@ -13,7 +13,7 @@ public sealed record ChannelKey(string Text)
     public const int MinLength = 32, MaxLength = 1024;
 
     // The ciphertext is bound to these settings, so that tampering with the store cannot move credentials to another channel or mail server.
-    private static readonly string[] Bound = ["type", "smtp.host", "smtp.port", "smtp.security"];
+    private static readonly string[] BoundSettings = ["type", "smtp.host", "smtp.port", "smtp.security"];
 
     public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(Bytes, "id"u8))[..16];
 
@@ -26,7 +26,7 @@ public sealed record ChannelKey(string Text)
     {
         Credentials = [.. credentials.Keys],
         KeyId = Id,
-        Ciphertext = Convert.ToBase64String(Envelope.Seal(Bytes, PurposeOf(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))),
+        Ciphertext = Convert.ToBase64String(Envelope.Seal(Bytes, GetEncryptionPurpose(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))),
     };
 
     /// <summary>Decrypts the channel's credentials. Null if none of the keys works.</summary>
@@ -36,7 +36,7 @@ public sealed record ChannelKey(string Text)
         if (keys.FirstOrDefault(key => key.Id == channel.KeyId) is not { } found) return null;
         try
         {
-            var plaintext = Envelope.Open(found.Bytes, PurposeOf(channel), Convert.FromBase64String(channel.Ciphertext));
+            var plaintext = Envelope.Open(found.Bytes, GetEncryptionPurpose(channel), Convert.FromBase64String(channel.Ciphertext));
             return ChannelField.NoValues.AddRange(JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!);
         }
         catch (Exception e) when (e is CryptographicException or FormatException)
@@ -47,6 +47,6 @@ public sealed record ChannelKey(string Text)
 
     public override string ToString() => $"key {Id}";
 
-    private static string PurposeOf(ManagedChannel channel) =>
-        string.Join('\n', ["channel", channel.Name, .. Bound.Select(name => channel.Settings.GetValueOrDefault(name, ""))]);
+    private static string GetEncryptionPurpose(ManagedChannel channel) =>
+        string.Join('\n', ["channel", channel.Name, .. BoundSettings.Select(name => channel.Settings.GetValueOrDefault(name, ""))]);
 }

@@ -12,9 +12,9 @@ public static class ChannelRules
 
     public const string NameRule = "1 to 64 letters, digits, '_' and '-'";
 
-    private static readonly string[] Destination = ["url", "smtp.host", "smtp.port", "smtp.security"];
+    private static readonly string[] DestinationFields = ["url", "smtp.host", "smtp.port", "smtp.security"];
 
-    public static bool IsName(string name) => name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+    public static bool IsValidName(string name) => name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
 
     /// <summary>The values of a channel after an update: the given ones, and the stored credentials that the update omits.</summary>
     /// <param name="credentials">The credentials of <paramref name="stored"/>, or null if they cannot be decrypted.</param>
@@ -26,12 +26,12 @@ public static class ChannelRules
         var omitted = (stored?.Credentials ?? []).Where(name => !given.ContainsKey(name) && ChannelField.Find(name)?.AppliesTo(type) == true).ToList();
         var after = given.RemoveRange(given.Keys.Where(name => given[name].Length == 0))
             .SetItems(before.Where(value => omitted.Contains(value.Key)));
-        var moved = Array.Find(Destination, name => before.GetValueOrDefault(name) != after.GetValueOrDefault(name));
+        var moved = Array.Find(DestinationFields, name => before.GetValueOrDefault(name) != after.GetValueOrDefault(name));
         if ((credentials is null ? "the stored value cannot be decrypted" : moved is null ? null : $"{moved} has changed") is { } why)
             problems.AddRange(omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}")));
 
         // A proxy routes by this header, so it would be a second way to change the destination.
-        var headers = ChannelField.Items(after.GetValueOrDefault("headers", ""));
+        var headers = ChannelField.SplitItems(after.GetValueOrDefault("headers", ""));
         if (headers.Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
             problems.Add(new Problem("headers", "must not set Host; put the host name in the URL"));
         if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytes)
@@ -65,9 +65,9 @@ public static class ChannelRules
             return (none, $"Channel '{asked.Name}' was changed by another request. Check it, and try again.");
         var entry = command switch
         {
-            ChannelCommand.Put put when !IsSame(Find(put.Channel.Name), put.Channel) => Saving([put.Channel]),
+            ChannelCommand.Put put when !IsSame(Find(put.Channel.Name), put.Channel) => CreateSaveEntry([put.Channel]),
             ChannelCommand.Delete delete when Find(delete.Name) is not null => new ChannelEntry([], [delete.Name]),
-            ChannelCommand.Restore restore => Saving(restore.Channels.Where(channel => Find(channel.Name) is null)),
+            ChannelCommand.Restore restore => CreateSaveEntry(restore.Channels.Where(channel => Find(channel.Name) is null)),
             _ => none,
         };
         return entry.ApplyTo(channels).Length <= MaxChannels
@@ -76,7 +76,7 @@ public static class ChannelRules
 
         ManagedChannel? Find(string name) => channels.FirstOrDefault(channel => channel.Name == name);
 
-        ChannelEntry Saving(IEnumerable<ManagedChannel> saved) => new([.. saved.Select(channel => channel with { Revision = version })], []);
+        ChannelEntry CreateSaveEntry(IEnumerable<ManagedChannel> saved) => new([.. saved.Select(channel => channel with { Revision = version })], []);
     }
 
     private static bool IsSame(ManagedChannel? stored, ManagedChannel asked) =>

@@ -32,8 +32,8 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
         ]),
         new(Kafka, ["kafka", "kafkas"],
         [
-            Url("kafka://bus:9092"), User, Password, Word("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
-            new("topic", "payroll") { Most = 249 }, Body with { Name = "key" }, Word("partitioner", "murmur2", "fnv1a"), Body, Base64,
+            Url("kafka://bus:9092"), User, Password, Choice("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
+            new("topic", "payroll") { Most = 249 }, Body with { Name = "key" }, Choice("partitioner", "murmur2", "fnv1a"), Body, Base64,
         ]),
     ];
 
@@ -47,9 +47,9 @@ public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, 
 
     private static ConnectorField Credential(string name) => new(name) { Most = 8192, Confidential = true };
 
-    private static ConnectorField Flag(string name, string plain = "false") => new(name) { Type = FieldType.Flag, Default = plain };
+    private static ConnectorField Flag(string name, string defaultValue = "false") => new(name) { Type = FieldType.Flag, Default = defaultValue };
 
-    private static ConnectorField Word(string name, params ImmutableArray<string> words) => new(name) { Words = words, Default = words[0] };
+    private static ConnectorField Choice(string name, params ImmutableArray<string> words) => new(name) { Words = words, Default = words[0] };
 }
 
 /// <param name="Example">An example value. A field that has one is required.</param>

@@ -13,7 +13,7 @@ public sealed record ConnectorWork : WorkSpec
     /// <summary>Connector work is stored and sent as foreign work with this executor prefix, so that older nodes can read and preserve it.</summary>
     public const string ExecutorPrefix = "dcron-connector:";
 
-    private const string Content = ":content";
+    private const string FileContentSuffix = ":content";
 
     /// <summary>The name of one of <see cref="ConnectorKind.All"/>.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
@@ -25,21 +25,21 @@ public sealed record ConnectorWork : WorkSpec
 
     public override string Kind => Connector;
 
-    private ConnectorKind Rules => ConnectorKind.Find(Connector)!;
+    private ConnectorKind KindDefinition => ConnectorKind.Find(Connector)!;
 
     internal ConnectorField[] NewerFields =>
-        [.. Rules.Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name)).OrderByDescending(one => one.Revision)];
+        [.. KindDefinition.Fields.Where(one => one.Revision > 1 && Fields.ContainsKey(one.Name)).OrderByDescending(one => one.Revision)];
 
     // With the revision in the name, an older node keeps the work as foreign and fails it, instead of running it without the field.
     private string ExecutorName => ExecutorPrefix + Connector + (NewerFields is [var newest, ..] ? $"/{newest.Revision}" : "");
 
     /// <summary>The field's value or default. Null if it has neither.</summary>
-    public string? Text(string field) => Fields.GetValueOrDefault(field) ?? Rules.Field(field)?.Default;
+    public string? Text(string field) => Fields.GetValueOrDefault(field) ?? KindDefinition.Field(field)?.Default;
 
     public bool Flag(string field) => Text(field) == "true";
 
     public ConnectorWork With(string field, string? value) =>
-        this with { Fields = value is null || value == Rules.Field(field)?.Default ? Fields.Remove(field) : Fields.SetItem(field, value) };
+        this with { Fields = value is null || value == KindDefinition.Field(field)?.Default ? Fields.Remove(field) : Fields.SetItem(field, value) };
 
     public ConnectorWork With(string field, bool value) => With(field, value ? "true" : "false");
 
@@ -47,7 +47,7 @@ public sealed record ConnectorWork : WorkSpec
         from one in Fields where IsHeader(one.Key) select (one.Key[Header.Length..], one.Value);
 
     /// <summary>The fields that may refer to secrets. Only editors can see their values.</summary>
-    public IEnumerable<KeyValuePair<string, string>> Confidential() => Fields.Where(one => IsHeader(one.Key) || Rules.Field(one.Key) is { Confidential: true });
+    public IEnumerable<KeyValuePair<string, string>> Confidential() => Fields.Where(one => IsHeader(one.Key) || KindDefinition.Field(one.Key) is { Confidential: true });
 
     public ConnectorWork WithConfidential(Func<string, string> change) =>
         this with { Fields = Fields.SetItems(Confidential().Select(one => KeyValuePair.Create(one.Key, change(one.Value)))) };
@@ -56,9 +56,9 @@ public sealed record ConnectorWork : WorkSpec
     public IEnumerable<string> FileFields() => Fields.Keys.Where(field => !IsHeader(field) && field.EndsWith("File", StringComparison.Ordinal));
 
     /// <summary>The content of the file that a field names, or null if the field is not set. The node checks and reads the file, so connectors never open files.</summary>
-    public string? FileContent(string field) => Fields.ContainsKey(field) ? Fields[field + Content] : null;
+    public string? FileContent(string field) => Fields.ContainsKey(field) ? Fields[field + FileContentSuffix] : null;
 
-    public ConnectorWork WithFileContent(string field, string text) => this with { Fields = Fields.SetItem(field + Content, text) };
+    public ConnectorWork WithFileContent(string field, string text) => this with { Fields = Fields.SetItem(field + FileContentSuffix, text) };
 
     /// <summary>The servers in the URL, each with a port. Both the node's access check and the connection use this list.</summary>
     public IReadOnlyList<Uri> Servers() => ServerUrls.Parse(Text("url") ?? "");

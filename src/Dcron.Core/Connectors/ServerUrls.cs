@@ -20,7 +20,7 @@ public static class ServerUrls
         [.. urls.Split(',').Select(text => new Uri(text)).Select(url => url.Port < 0 ? new UriBuilder(url) { Port = DefaultPort(url.Scheme) ?? 0 }.Uri : url)];
 
     /// <summary>Returns an error message, or null if the URLs are valid. It never quotes a URL, which may contain a password.</summary>
-    internal static string? Wrong(string urls, ConnectorKind kind)
+    internal static string? WhyInvalid(string urls, ConnectorKind kind)
     {
         if (urls.Contains('@'))
             return $"must not hold a user or password; use {(kind.Name == ConnectorKind.Grpc ? "an authorization header" : "the fields user and password")}";

@@ -12,7 +12,7 @@ namespace Dcron.Core.Crontabs;
 public sealed record CrontabOptions(bool? System = null, string Prefix = "", string? TimeZone = null, string? User = null, string? MachineZone = null)
 {
     /// <summary>Checks whether a job exists, in which case its line keeps its <see cref="CrontabJob.FormerName"/>. If null, no job is assumed to exist.</summary>
-    public Func<JobId, bool>? Exists { get; init; }
+    public Func<JobId, bool>? JobExists { get; init; }
 }
 
 /// <summary>A parsed crontab. Every line except blanks and comments produced a job, a variable or a note.</summary>

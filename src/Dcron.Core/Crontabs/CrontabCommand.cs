@@ -28,16 +28,16 @@ internal static partial class CrontabCommand
         stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
     /// <summary>Whether a percent sign ends the command, but probably belongs to it: in quotes, brackets, a date format, a URL or a percentage.</summary>
-    public static bool IsCut(string raw)
+    public static bool IsTruncatedByPercent(string raw)
     {
         var (command, stdin) = Decode(raw);
         var endsWithSign = raw.EndsWith('%') && !command.EndsWith('%');
         if (stdin is null && !endsWithSign) return false;
         var isPercentage = command is [.., >= '0' and <= '9'] && stdin is null or [' ', ..];
-        return isPercentage || command.EndsWith('+') || IsOpen(command) || (command.Contains("://", StringComparison.Ordinal) && Escaped().IsMatch(raw));
+        return isPercentage || command.EndsWith('+') || HasUnclosedQuoteOrBracket(command) || (command.Contains("://", StringComparison.Ordinal) && UrlEscapePattern().IsMatch(raw));
     }
 
-    private static bool IsOpen(string command)
+    private static bool HasUnclosedQuoteOrBracket(string command)
     {
         var (quote, brackets) = ('\0', 0);
         for (var i = 0; i < command.Length; i++)
@@ -89,5 +89,5 @@ internal static partial class CrontabCommand
 
     // Matches URL escapes such as %20.
     [GeneratedRegex(@"\S%[0-9A-Fa-f]{2}", RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Escaped();
+    private static partial Regex UrlEscapePattern();
 }

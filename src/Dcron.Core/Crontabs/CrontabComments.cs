@@ -8,11 +8,11 @@ namespace Dcron.Core.Crontabs;
 /// <param name="note">Receives each warning or error with its line number, which may be that of an earlier line.</param>
 internal sealed partial class CrontabComments(WatchedFile? file, Action<int, CrontabSeverity, string> note)
 {
-    private const string Ansible = "#Ansible:";
+    private const string AnsiblePrefix = "#Ansible:";
 
     private CrontabDirectives directives = CrontabDirectives.None;
     private string? ansibleName;
-    private int number;
+    private int lastCommentLine;
 
     // The line of the last directive that has not been applied to a job yet.
     private int? pendingLine;
@@ -20,24 +20,24 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     // A commented-out job that consumed directives. Set only while comments directly follow it.
     private int? disabledLine;
 
-    public static bool HasDirective(string command) => Directive().IsMatch(command);
+    public static bool HasDirective(string command) => DirectivePattern().IsMatch(command);
 
     public void Read(int line, string comment)
     {
-        if (line != number + 1) disabledLine = null;
-        number = line;
-        var (text, mark) = (comment.TrimStart('#', ' ', '\t'), Directive().Match(comment));
-        if (comment.StartsWith(Ansible, StringComparison.Ordinal))
+        if (line != lastCommentLine + 1) disabledLine = null;
+        lastCommentLine = line;
+        var (text, mark) = (comment.TrimStart('#', ' ', '\t'), DirectivePattern().Match(comment));
+        if (comment.StartsWith(AnsiblePrefix, StringComparison.Ordinal))
         {
             // Old Ansible releases write "None" for a task without a name.
-            ansibleName = comment[Ansible.Length..].Trim() is not ("" or "None") and var name ? name : null;
+            ansibleName = comment[AnsiblePrefix.Length..].Trim() is not ("" or "None") and var name ? name : null;
         }
         else if (mark is { Success: true, Index: 0 })
         {
             (pendingLine, disabledLine) = (line, null);
             // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a second time.
-            if (file is null && !ExactDirective().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
-            else Apply(comment[mark.Length..]);
+            if (file is null && !ExactDirectivePattern().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
+            else ApplyDirectives(comment[mark.Length..]);
         }
         else if (file is not null && (pendingLine is not null || ansibleName is not null) && IsDisabledLine(text))
         {
@@ -52,9 +52,9 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     }
 
     /// <summary>Returns and clears the directives and name that apply to the job on this line.</summary>
-    public (CrontabDirectives Directives, string? Name) Take(int line)
+    public (CrontabDirectives Directives, string? Name) ConsumeDirectives(int line)
     {
-        if (disabledLine is { } disabled && line == number + 1)
+        if (disabledLine is { } disabled && line == lastCommentLine + 1)
         {
             note(disabled, CrontabSeverity.Warning, "this comment looks like a commented-out job, so it takes the directives above it. "
                 + "If it is a remark, move the directives below it. Otherwise add an empty line after it");
@@ -65,20 +65,20 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         return taken;
     }
 
-    public void Finish()
+    public void WarnAboutUnusedDirective()
     {
         if (pendingLine is { } dangling) note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
     }
 
     private static bool ResemblesOnce(string word) => word is "ocne" or "onec" or "noce"
-        || (word is not ("none" or "nice") && !word.Contains('=') && NearestWord.Of(word, [CrontabDirectives.Once]) is not null);
+        || (word is not ("none" or "nice") && !word.Contains('=') && NearestWord.Find(word, [CrontabDirectives.Once]) is not null);
 
-    private void Apply(string text)
+    private void ApplyDirectives(string text)
     {
         var all = CrontabDirectives.Split(text);
         var words = all.TakeWhile(word => !word.StartsWith('#')).ToList();
         if (HasDirective(string.Join(' ', all[words.Count..]))) Warn("a second '#' starts a remark, so the directives after it have no effect");
-        if (words.Count == 0) Reject($"no directive follows; {CrontabDirectives.Expected}");
+        if (words.Count == 0) Reject($"no directive follows; {CrontabDirectives.SyntaxHint}");
 
         var unknown = new List<string>();
         for (var i = 0; i < words.Count; i++)
@@ -90,7 +90,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
                 i++;
             }
             else if (word == CrontabDirectives.Once && IsProse(unknown, words.ElementAtOrDefault(i + 1))) unknown.Add(word);
-            else if (file is { IsRoots: false } && word.StartsWith("label=", StringComparison.Ordinal))
+            else if (file is { IsOwnedByRoot: false } && word.StartsWith("label=", StringComparison.Ordinal))
                 Warn("the label is ignored: only root's crontabs can set labels");
             else if (directives.With(word, out var wrong) is { } applied) directives = applied;
             else if (wrong is not null) Reject(wrong);
@@ -110,7 +110,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         if (unknown is [var only] && only != CrontabDirectives.Once && ResemblesOnce(only))
         {
             directives = directives with { IsOnce = true };
-            Warn($"'{TextRule.Shown(only)}' is read as 'once'; correct the spelling");
+            Warn($"'{TextRule.ToPrintable(only)}' is read as 'once'; correct the spelling");
         }
         else if (unknown.Contains(CrontabDirectives.Once))
         {
@@ -118,7 +118,7 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
         else if (unknown.Count > 0)
         {
-            Reject($"unknown directive '{TextRule.Shown(unknown[0].Split('=')[0])}'; {CrontabDirectives.Expected}");
+            Reject($"unknown directive '{TextRule.ToPrintable(unknown[0].Split('=')[0])}'; {CrontabDirectives.SyntaxHint}");
         }
     }
 
@@ -132,17 +132,17 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
 
     private void Reject(string why)
     {
-        if (file is null) note(number, CrontabSeverity.Error, why);
+        if (file is null) note(lastCommentLine, CrontabSeverity.Error, why);
         else Warn($"the directive is ignored: {why}");
     }
 
-    private void Warn(string message) => note(number, CrontabSeverity.Warning, message);
+    private void Warn(string message) => note(lastCommentLine, CrontabSeverity.Warning, message);
 
     // Also matches "# Dcron: once" and "# dcron once", which would otherwise be ignored silently.
     [GeneratedRegex(
         @"#\s*dcron(\s*:|\s+(?=once\s*($|[,;#])|(once\s+)?[a-z]+=))", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Directive();
+    private static partial Regex DirectivePattern();
 
     [GeneratedRegex(@"^#[ \t]*dcron:", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex ExactDirective();
+    private static partial Regex ExactDirectivePattern();
 }

@@ -6,7 +6,7 @@ namespace Dcron.Core.Crontabs;
 internal static partial class CrontabFormats
 {
     /// <summary>Classifies the words after a schedule.</summary>
-    private enum Says
+    private enum FormatEvidence
     {
         /// <summary>Weak evidence: probably a command with arguments, but the first word could be a user.</summary>
         Little = 0,
@@ -38,83 +38,83 @@ internal static partial class CrontabFormats
     ];
 
     /// <param name="readsFlags">False to detect the format like release 0.2.0, which read <c>root -n command</c> as a command.</param>
-    public static CrontabFormat Of(IEnumerable<string> lines, bool readsFlags = true)
+    public static CrontabFormat Detect(IEnumerable<string> lines, bool readsFlags = true)
     {
         var count = new int[4];
         CrontabFormat? headed = null;
         foreach (var line in lines.Select(line => line.Trim(' ', '\t')))
         {
-            if (line.StartsWith('#')) headed ??= Heading(line);
-            else if (line.Length > 0 && !CrontabVariables.TryRead(line, out _, out _, out _) && CrontabEntry.CommandOf(line) is { } rest)
-                count[(int)(readsFlags && IsAccountWithFlags(PastSixthField(rest)) ? Says.Account : Of(PastSixthField(rest)))]++;
+            if (line.StartsWith('#')) headed ??= DetectFromHeader(line);
+            else if (line.Length > 0 && !CrontabVariables.TryRead(line, out _, out _, out _) && CrontabEntry.FindTextAfterSchedule(line) is { } rest)
+                count[(int)(readsFlags && IsAccountWithFlags(SkipSixthField(rest)) ? FormatEvidence.Account : Classify(SkipSixthField(rest)))]++;
         }
 
-        var (commands, accounts, either) = (count[(int)Says.Command], count[(int)Says.Account], count[(int)Says.Either]);
+        var (commands, accounts, either) = (count[(int)FormatEvidence.Command], count[(int)FormatEvidence.Account], count[(int)FormatEvidence.Either]);
         if (commands + accounts > 0) return accounts >= commands ? CrontabFormat.System : CrontabFormat.User;
         return headed ?? (either > 0 ? CrontabFormat.Unclear : CrontabFormat.User);
     }
 
     /// <summary>A warning or error if the line does not fit the format. Null if it fits.</summary>
     /// <param name="rest">The text after the schedule, at least two words.</param>
-    /// <param name="told">Whether the format was specified. If it was detected from the other lines, a mismatch is an error.</param>
-    public static (CrontabSeverity Severity, string Message)? Doubt(string rest, CrontabFormat format, bool told)
+    /// <param name="isFormatSpecified">Whether the format was specified. If it was detected from the other lines, a mismatch is an error.</param>
+    public static (CrontabSeverity Severity, string Message)? FindMismatch(string rest, CrontabFormat format, bool isFormatSpecified)
     {
-        var says = IsAccountWithFlags(rest) ? Says.Account : Of(rest);
-        var word = CrontabEntry.Take(ref rest);
+        var says = IsAccountWithFlags(rest) ? FormatEvidence.Account : Classify(rest);
+        var word = CrontabEntry.TakeWord(ref rest);
         var hasFlags = CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None;
         // A system line that ends with its flags is reported for its missing command.
         if (hasFlags && rest.Length == 0) return null;
-        var withoutFlags = hasFlags ? Of($"{word} {rest}") : says;
-        var severity = told ? CrontabSeverity.Warning : CrontabSeverity.Error;
+        var withoutFlags = hasFlags ? Classify($"{word} {rest}") : says;
+        var severity = isFormatSpecified ? CrontabSeverity.Warning : CrontabSeverity.Error;
         return (format, format == CrontabFormat.System ? withoutFlags : says) switch
         {
-            (CrontabFormat.System, Says.Command) when !CanBeAccount(word, rest) =>
+            (CrontabFormat.System, FormatEvidence.Command) when !CanBeAccount(word, rest) =>
                 (CrontabSeverity.Error, $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"),
-            (CrontabFormat.System, Says.Command) =>
+            (CrontabFormat.System, FormatEvidence.Command) =>
                 (severity, $"'{word}' is in the user column of a system crontab but looks like a command; is this line from a user crontab?"),
-            (CrontabFormat.User, Says.Account) =>
+            (CrontabFormat.User, FormatEvidence.Account) =>
                 (severity, $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"),
-            (CrontabFormat.Unclear, Says.Either) =>
+            (CrontabFormat.Unclear, FormatEvidence.Either) =>
                 (CrontabSeverity.Error, $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"),
-            (CrontabFormat.User, Says.Command) when !told && withoutFlags == Says.Either =>
+            (CrontabFormat.User, FormatEvidence.Command) when !isFormatSpecified && withoutFlags == FormatEvidence.Either =>
                 (CrontabSeverity.Warning, $"'{word}' is read as the command; if it is a user name followed by a flag, import this as a system crontab"),
             _ => null,
         };
     }
 
     /// <summary>Whether the words after a schedule begin with a well-known account and a command.</summary>
-    public static bool BeginsWithAccount(string rest) => Of(rest) == Says.Account;
+    public static bool BeginsWithAccount(string rest) => Classify(rest) == FormatEvidence.Account;
 
     private static bool IsAccountWithFlags(string rest) =>
-        AccountsBeforeFlags.Contains(CrontabEntry.Take(ref rest).Split(':')[0]) && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None && rest.Length > 0;
+        AccountsBeforeFlags.Contains(CrontabEntry.TakeWord(ref rest).Split(':')[0]) && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None && rest.Length > 0;
 
     // The text after a sixth time field still shows whether the line names a user.
-    private static string PastSixthField(string rest)
+    private static string SkipSixthField(string rest)
     {
         var after = rest;
-        return CrontabEntry.IsTimeField(CrontabEntry.Take(ref after)) && after.Length > 0 ? after : rest;
+        return CrontabEntry.IsTimeField(CrontabEntry.TakeWord(ref after)) && after.Length > 0 ? after : rest;
     }
 
-    private static Says Of(string rest)
+    private static FormatEvidence Classify(string rest)
     {
-        var first = CrontabEntry.Take(ref rest);
-        if (CrontabEntry.IsTimeField(first)) return Says.Little;
-        if (rest.Length == 0 || !CanBeAccount(first, rest)) return Says.Command;
-        if (Accounts.Contains(first.Split(':')[0].ToLowerInvariant())) return Says.Account;
-        if (IsProgram(first) || first.Contains('/')) return Says.Command;
-        return BeginsCommand(CrontabEntry.Take(ref rest)) ? Says.Either : Says.Little;
+        var first = CrontabEntry.TakeWord(ref rest);
+        if (CrontabEntry.IsTimeField(first)) return FormatEvidence.Little;
+        if (rest.Length == 0 || !CanBeAccount(first, rest)) return FormatEvidence.Command;
+        if (Accounts.Contains(first.Split(':')[0].ToLowerInvariant())) return FormatEvidence.Account;
+        if (IsProgram(first) || first.Contains('/')) return FormatEvidence.Command;
+        return BeginsCommand(CrontabEntry.TakeWord(ref rest)) ? FormatEvidence.Either : FormatEvidence.Little;
     }
 
-    private static bool CanBeAccount(string word, string rest) => AccountShape().IsMatch(word) && rest[0] is not ('-' or '>' or '<' or '|' or '&' or ';' or '=');
+    private static bool CanBeAccount(string word, string rest) => AccountPattern().IsMatch(word) && rest[0] is not ('-' or '>' or '<' or '|' or '&' or ';' or '=');
 
-    private static bool IsProgram(string word) => Programs.Contains(word) || Script().IsMatch(word);
+    private static bool IsProgram(string word) => Programs.Contains(word) || ScriptPattern().IsMatch(word);
 
-    private static bool BeginsCommand(string word) => word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStart().IsMatch(word);
+    private static bool BeginsCommand(string word) => word[0] is '/' or '(' or '{' || IsProgram(word) || CommandStartPattern().IsMatch(word);
 
     // Debian's header is "m h dom mon dow user command". Other systems use "* * * * * user-name command".
-    private static CrontabFormat? Heading(string comment)
+    private static CrontabFormat? DetectFromHeader(string comment)
     {
-        var columns = Columns().Match(comment);
+        var columns = ColumnHeaderPattern().Match(comment);
         if (!columns.Success) return null;
 
         return columns.Groups["user"].Success ? CrontabFormat.System : CrontabFormat.User;
@@ -123,20 +123,20 @@ internal static partial class CrontabFormats
     [GeneratedRegex(
         @"(\bdow|\*)[ \t]+(?<user>user(-?name)?[ \t]+)?command\b",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, Timeout.Infinite)]
-    private static partial Regex Columns();
+    private static partial Regex ColumnHeaderPattern();
 
     // Also matches a user with a domain, and BSD's user:group and user/class.
     [GeneratedRegex(
         @"^[A-Za-z_][A-Za-z0-9_.@\\-]*\$?([:/][A-Za-z0-9_.-]+){0,2}$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex AccountShape();
+    private static partial Regex AccountPattern();
 
     // Matches interpreters of any version, and file names with a script extension.
     [GeneratedRegex(
         @"^(php|python|perl|ruby|node|lua|Rscript)[0-9.]*$|\.(sh|bash|py|pl|rb|php|js|jar|R)$",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Script();
+    private static partial Regex ScriptPattern();
 
     // ./x, ~/x, NAME=value
     [GeneratedRegex(@"^([.~]/|[A-Za-z_][A-Za-z0-9_]*=)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex CommandStart();
+    private static partial Regex CommandStartPattern();
 }

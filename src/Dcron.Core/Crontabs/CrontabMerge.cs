@@ -8,7 +8,7 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Decides what an import stores for a line, by a three-way merge. Fields that the crontab sets win, fields that only the previous import set are reset, and all others keep their existing values.</summary>
 public static class CrontabMerge
 {
-    private const string VariableField = "work.environment.";
+    private const string VariableFieldPrefix = "work.environment.";
     private const string StdinField = "work.stdin";
     private const string SuccessField = "work.successExitCodes";
     private const string OverlapField = "overlap";
@@ -21,16 +21,16 @@ public static class CrontabMerge
     public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
     {
         var imported = line.Definition;
-        var fields = WorkFieldsOf(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
+        var fields = GetWorkFields(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
             .Concat(imported.Timeout is null ? [] : [TimeoutField]).Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField])
             .Concat(imported.Work is ShellWork { SuccessExitCodes.IsEmpty: false } ? [SuccessField] : []);
         if (existing is null) return ImportRecord.Write(imported, fields, source);
 
         // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
-        var recorded = ImportRecord.FieldsOf(existing);
-        var merged = Merge(line, existing, [.. recorded ?? WorkFieldsOf(existing)]);
+        var recorded = ImportRecord.FindImportedFields(existing);
+        var merged = Merge(line, existing, [.. recorded ?? GetWorkFields(existing)]);
         var isUntouched = recorded is null && source is null && merged.Equals(existing);
-        return isUntouched ? existing : ImportRecord.Write(merged, fields, source ?? ImportRecord.SourceOf(existing));
+        return isUntouched ? existing : ImportRecord.Write(merged, fields, source ?? ImportRecord.FindSource(existing));
     }
 
     private static JobDefinition Merge(CrontabJob line, JobDefinition existing, HashSet<string> previous)
@@ -39,14 +39,14 @@ public static class CrontabMerge
         var work = (ShellWork)imported.Work;
         var old = existing.Work as ShellWork ?? work;
         var removed = old.Environment.Keys.Where(WasSet);
-        var setsZone = line.HasTimeZone || WasSet(CrontabSurroundings.Zone) || existing.Schedule is AfterSchedule;
+        var setsZone = line.HasTimeZone || WasSet(CrontabLineEnvironment.ZoneVariable) || existing.Schedule is AfterSchedule;
         // A cooldown requires the policy that -s has set.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
         return existing with
         {
-            Schedule = setsZone ? imported.Schedule : InZone(imported, existing.Schedule.TimeZone),
-            Owner = imported.Owner.Email.Length > 0 || WasSet(CrontabSurroundings.Mail) ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
+            Schedule = setsZone ? imported.Schedule : GetScheduleInZone(imported, existing.Schedule.TimeZone),
+            Owner = imported.Owner.Email.Length > 0 || WasSet(CrontabLineEnvironment.MailVariable) ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
             Labels = existing.Labels.SetItems(imported.Labels),
             Target = imported.Target.Tags.IsEmpty ? existing.Target : existing.Target with { Tags = imported.Target.Tags },
             Overlap = imported.Overlap != OverlapPolicy.Allow || resetsOverlap ? imported.Overlap : existing.Overlap,
@@ -58,7 +58,7 @@ public static class CrontabMerge
                 Arguments = [],
                 Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
                 SuccessExitCodes = !work.SuccessExitCodes.IsEmpty || previous.Contains(SuccessField) ? work.SuccessExitCodes : old.SuccessExitCodes,
-                Shell = work.Shell is not null || WasSet(CrontabSurroundings.Shell) ? work.Shell : old.Shell,
+                Shell = work.Shell is not null || WasSet(CrontabLineEnvironment.ShellVariable) ? work.Shell : old.Shell,
                 WorkingDirectory = work.Environment.ContainsKey("HOME") || WasSet("HOME") ? work.WorkingDirectory : old.WorkingDirectory,
                 Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),
                 // Never reset: the node's own user is usually root.
@@ -66,17 +66,17 @@ public static class CrontabMerge
             },
         };
 
-        bool WasSet(string variable) => previous.Contains(VariableField + variable);
+        bool WasSet(string variable) => previous.Contains(VariableFieldPrefix + variable);
     }
 
-    private static Schedule InZone(JobDefinition job, string? zone) =>
+    private static Schedule GetScheduleInZone(JobDefinition job, string? zone) =>
         ScheduleParser.TryParse(job.Schedule.Text, zone, job.Name, out var schedule, out _) ? schedule : job.Schedule;
 
-    private static ImmutableArray<string> WorkFieldsOf(JobDefinition job)
+    private static ImmutableArray<string> GetWorkFields(JobDefinition job)
     {
         if (job.Work is not ShellWork work) return [];
 
-        var fields = work.Environment.Keys.Select(name => VariableField + name).ToImmutableArray();
+        var fields = work.Environment.Keys.Select(name => VariableFieldPrefix + name).ToImmutableArray();
         return work.Stdin is null ? fields : fields.Add(StdinField);
     }
 }

@@ -6,43 +6,43 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Finds lines that cron accepts but probably runs differently than intended. The watcher, the <c>crontab</c> command and the import share these warnings. Viewers see them, so they never quote a value or a command.</summary>
 internal static partial class CrontabMistakes
 {
-    public static IEnumerable<string> OfVariable(string name, string value)
+    public static IEnumerable<string> CheckVariable(string name, string value)
     {
-        if (Expansion().IsMatch(value)) yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
-        if (name is CrontabSurroundings.Shell or "HOME" or "PATH" or CrontabSurroundings.Mail && value.Contains(" #", StringComparison.Ordinal))
+        if (ExpansionPattern().IsMatch(value)) yield return "neither cron nor Dcron expands '$' in a value, so commands get the literal text; write the value out";
+        if (name is CrontabLineEnvironment.ShellVariable or "HOME" or "PATH" or CrontabLineEnvironment.MailVariable && value.Contains(" #", StringComparison.Ordinal))
             yield return $"inline comments are not supported, so the comment is part of {name}; move it to its own line";
     }
 
     /// <param name="raw">The command with its percent signs not yet decoded.</param>
     /// <param name="shell">Null for the default shell.</param>
-    public static IEnumerable<string> OfCommand(string raw, string? shell)
+    public static IEnumerable<string> CheckCommand(string raw, string? shell)
     {
         var command = CrontabCommand.Decode(raw).Command;
-        if (CrontabCommand.IsCut(raw)) yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
-        var ofSh = shell?.Split('/')[^1] is null or "sh" or "dash" ? Quoted().Replace(command, "") : "";
-        if (Source().IsMatch(ofSh)) yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
-        if (ofSh.Contains("&>", StringComparison.Ordinal))
+        if (CrontabCommand.IsTruncatedByPercent(raw)) yield return "the first % ends the command, and the rest becomes its standard input; write \\% for a literal %";
+        var unquotedShText = shell?.Split('/')[^1] is null or "sh" or "dash" ? QuoteOrCommentPattern().Replace(command, "") : "";
+        if (SourceCommandPattern().IsMatch(unquotedShText)) yield return "'source' needs bash, and /bin/sh may not have it; write '. FILE', or set SHELL=/bin/bash";
+        if (unquotedShText.Contains("&>", StringComparison.Ordinal))
             yield return "'&>' needs bash: /bin/sh may run the command in the background and lose its exit code; write '> FILE 2>&1', or set SHELL=/bin/bash";
     }
 
     /// <summary>Detects the six or seven time fields of other schedulers and suggests a cron equivalent. Null if there are only five.</summary>
     /// <param name="rest">The text after the first five fields.</param>
-    public static string? OfExtraFields(IReadOnlyList<string> five, string rest)
+    public static string? CheckExtraFields(IReadOnlyList<string> five, string rest)
     {
-        var sixth = CrontabEntry.Take(ref rest);
+        var sixth = CrontabEntry.TakeWord(ref rest);
         var afterSeventh = rest;
-        var seventh = CrontabEntry.Take(ref afterSeventh);
-        var hasSeven = afterSeventh.Length > 0 && Year().IsMatch(seventh) && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
+        var seventh = CrontabEntry.TakeWord(ref afterSeventh);
+        var hasSeven = afterSeventh.Length > 0 && YearPattern().IsMatch(seventh) && CrontabEntry.IsTimeField(sixth.ToUpperInvariant());
         if (!hasSeven && (rest.Length == 0 || !CrontabEntry.IsTimeField(sixth))) return null;
         string[] fields = hasSeven ? [.. five, sixth, seventh] : [.. five, sixth];
-        return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {Translate(fields)}";
+        return $"a crontab line has five time fields, but this one seems to have {(hasSeven ? "seven" : "six")}; {SuggestCronEquivalent(fields)}";
     }
 
     // Just dropping the first field would be wrong for AWS, whose last field is the year, and for Quartz's weekday numbers.
-    private static string Translate(string[] fields)
+    private static string SuggestCronEquivalent(string[] fields)
     {
         if (fields.Any(field => field is [',', ..] or [.., ','])) return "remove the space beside the comma";
-        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws) : ("a Quartz", QuartzCron.From(fields));
+        var (dialect, translation) = QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws) : ("a Quartz", QuartzCron.FromQuartz(fields));
         // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
         if (translation?.Text is { } text)
         {
@@ -52,7 +52,7 @@ internal static partial class CrontabMistakes
         }
 
         if (fields[1..].All(field => field == "*") && fields[0].Split('/') is ["*"] or ["*", [_] or [_, _]])
-            return $"for seconds, write '{EverySchedule.Word} {fields[0].Split('/').ElementAtOrDefault(1) ?? "1"}s'";
+            return $"for seconds, write '{EverySchedule.Keyword} {fields[0].Split('/').ElementAtOrDefault(1) ?? "1"}s'";
         var withoutSeconds = string.Join(' ', fields[1..6]);
         return fields switch
         {
@@ -64,14 +64,14 @@ internal static partial class CrontabMistakes
 
     // Matches '$' only at the start of the value or of a path in it. Elsewhere it is more likely part of a password.
     [GeneratedRegex(@"(^|[:/=\s])\$(?!\{secret:)[{(]?[A-Za-z_]", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Expansion();
+    private static partial Regex ExpansionPattern();
 
     [GeneratedRegex("""\\.|'[^']*'|"[^"]*"|\s#.*""", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex Quoted();
+    private static partial Regex QuoteOrCommentPattern();
 
     [GeneratedRegex(@"(^|[;&|(])\s*source\s", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Source();
+    private static partial Regex SourceCommandPattern();
 
     [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Year();
+    private static partial Regex YearPattern();
 }

@@ -3,9 +3,9 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Derives job names for unnamed lines. A name does not depend on the file, position or variables, so re-importing an edited file updates its jobs. Names must never change: an existing job keeps its name even if the naming scheme improves.</summary>
 internal static class CrontabNames
 {
-    public const int MaxPrefix = 64;
+    public const int MaxPrefixLength = 64;
 
-    private const int MaxSlug = 40;
+    private const int MaxSlugLength = 40;
 
     // These words start many commands without identifying them.
     private static readonly HashSet<string> ShellWords =
@@ -16,16 +16,16 @@ internal static class CrontabNames
     /// <returns>The name, and the one that release 0.2.0 gave. That release named <c>bash -c 'rake db:clean'</c> after the shell.</returns>
     public static (string Name, string Former) Derive(string prefix, string schedule, string user, string command)
     {
-        var hash = StableHash.Of($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
-        var slug = Slug(command);
-        return ($"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.OfCommand(command) : slug)}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
+        var hash = StableHash.Compute($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
+        var slug = GetProgramSlug(command);
+        return ($"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.FromCommand(command) : slug)}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
     }
 
     /// <summary>The name of a command's first program, for use in a job name.</summary>
-    internal static string Slug(string command)
+    internal static string GetProgramSlug(string command)
     {
         var program = command.Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
-            .Select(Program)
+            .Select(GetProgramName)
             .FirstOrDefault(word => word.Length > 0, "");
         return ToSlug(program);
     }
@@ -34,12 +34,12 @@ internal static class CrontabNames
     {
         var letters = text.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-').ToArray();
         var slug = string.Join('-', new string(letters).Split('-', StringSplitOptions.RemoveEmptyEntries));
-        if (slug.Length > MaxSlug) slug = slug[..MaxSlug].Trim('-');
+        if (slug.Length > MaxSlugLength) slug = slug[..MaxSlugLength].Trim('-');
         return slug.Length == 0 ? "job" : slug;
     }
 
     // Returns "e2scrub_all" for "SERVICE_MODE=1 /sbin/e2scrub_all -A". Empty for a setup command such as cd.
-    private static string Program(string part)
+    private static string GetProgramName(string part)
     {
         foreach (var word in part.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries).Select(word => word.Trim('"', '\'', '(', ')')))
         {

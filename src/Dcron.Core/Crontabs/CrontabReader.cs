@@ -11,7 +11,7 @@ namespace Dcron.Core.Crontabs;
 public static class CrontabReader
 {
     /// <summary>Why a file that fails <see cref="IsCronFileName"/> does not run.</summary>
-    public const string IgnoredName = "cron reads only files whose names consist of letters, digits, '_' and '-'";
+    public const string IgnoredFileNameReason = "cron reads only files whose names consist of letters, digits, '_' and '-'";
 
     /// <exception cref="ArgumentException">The prefix or time zone in the options is invalid.</exception>
     public static Crontab Read(string text, CrontabOptions options)
@@ -20,33 +20,33 @@ public static class CrontabReader
         var lines = FileText.WithLineFeeds(text.TrimStart('\uFEFF')).Split('\n');
         var format = options.System == true ? CrontabFormat.System
             : options.System == false || options.User is not null ? CrontabFormat.User
-            : CrontabFormats.Of(lines);
-        var isSystemByFlags = options.System is null && format == CrontabFormat.System && CrontabFormats.Of(lines, readsFlags: false) != format;
-        var reading = new CrontabReading(lines, options, format, isSystemByFlags);
+            : CrontabFormats.Detect(lines);
+        var isSystemByFlags = options.System is null && format == CrontabFormat.System && CrontabFormats.Detect(lines, readsFlags: false) != format;
+        var reading = new CrontabImportPass(lines, options, format, isSystemByFlags);
         return reading.Read();
     }
 
     /// <summary>Reads a watched crontab. It takes bytes, because cron accepts comments in any encoding.</summary>
     /// <param name="memory">The state from the previous read of this file.</param>
     /// <param name="accountExists">Called for the users of a system crontab.</param>
-    public static WatchedReading ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists) =>
-        new WatchedPass(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
+    public static WatchedParseResult ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedFileState memory, Func<string, bool> accountExists) =>
+        new WatchedCrontabParser(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
 
     /// <summary>The notes that a node would report for this crontab. Errors that cron also reports use its wording up to the first colon.</summary>
     /// <param name="isStandalone">As in <see cref="WatchedFile.IsStandalone"/>.</param>
     public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots, bool isSystem = false, bool isStandalone = false)
     {
-        var file = new WatchedFile("/crontab", "node") { Account = isSystem ? null : "user", IsRoots = isRoots, IsStandalone = isStandalone };
-        var reading = ReadWatched(content, file, WatchedMemory.None, user => !user.Contains('/'));
+        var file = new WatchedFile("/crontab", "node") { Account = isSystem ? null : "user", IsOwnedByRoot = isRoots, IsStandalone = isStandalone };
+        var reading = ReadWatched(content, file, WatchedFileState.None, user => !user.Contains('/'));
         return [.. reading.Notes.Concat(reading.Hints).OrderBy(note => note.Line)];
     }
 
-    public static bool LooksLikeSystem(string text) => CrontabFormats.Of(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
+    public static bool LooksLikeSystem(string text) => CrontabFormats.Detect(FileText.WithLineFeeds(text).Split('\n')) == CrontabFormat.System;
 
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
     public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
 
-    public static bool IsCronFileName(string name, CronFlavor flavor) => flavor.ReadsAnyName
+    public static bool IsCronFileName(string name, CronFlavor flavor) => flavor.ReadsAnyFileName
         ? name is not (['#' or '.', ..] or [.., '~']) && Path.GetExtension(name) is not (".rpmsave" or ".rpmorig" or ".rpmnew")
         : IsCronFileName(name);
 
@@ -65,19 +65,19 @@ public static class CrontabReader
 
     private static void CheckOptions(CrontabOptions options)
     {
-        if (options.Prefix.Length > CrontabNames.MaxPrefix || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _)))
+        if (options.Prefix.Length > CrontabNames.MaxPrefixLength || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _)))
             throw new ArgumentException($"'{options.Prefix}' is not a valid job name prefix: "
-                + $"expected at most {CrontabNames.MaxPrefix} lower-case letters, digits, '_' or '-'.", nameof(options));
+                + $"expected at most {CrontabNames.MaxPrefixLength} lower-case letters, digits, '_' or '-'.", nameof(options));
 
         var problems = new List<Problem>();
-        ZoneClock.Read(options.TimeZone ?? options.MachineZone, problems);
+        ZoneClock.Resolve(options.TimeZone ?? options.MachineZone, problems);
         if (problems.Count > 0) throw new ArgumentException(string.Join("; ", problems), nameof(options));
     }
 }
 
 /// <summary>The state of one crontab import: the variables, jobs and notes so far.</summary>
 /// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
-internal sealed class CrontabReading(string[] lines, CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
+internal sealed class CrontabImportPass(string[] lines, CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
 {
     private readonly ImmutableArray<CrontabJob>.Builder jobs = ImmutableArray.CreateBuilder<CrontabJob>();
     private readonly ImmutableArray<CrontabNote>.Builder notes = ImmutableArray.CreateBuilder<CrontabNote>();
@@ -85,14 +85,14 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
     private readonly HashSet<string> names = [];
     private readonly Dictionary<string, int> nextNumbers = [];
     private readonly CrontabDocumentCheck documents = new();
-    private bool written;
+    private bool isDcronExport;
 
     // Null means UTC, which is the default for jobs and is omitted from exports.
-    private string? TimeZone
+    private string? DefaultTimeZone
     {
         get
         {
-            var zone = options.TimeZone ?? (written ? null : options.MachineZone);
+            var zone = options.TimeZone ?? (isDcronExport ? null : options.MachineZone);
             return zone == "UTC" ? null : zone;
         }
     }
@@ -102,69 +102,69 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
 
     public Crontab Read()
     {
-        for (var i = 0; i < lines.Length; i++) Line(i + 1, lines[i]);
-        Comments.Finish();
+        for (var i = 0; i < lines.Length; i++) ReadLine(i + 1, lines[i]);
+        Comments.WarnAboutUnusedDirective();
         return new(jobs.ToImmutable(), notes.ToImmutable(), format);
     }
 
     private void AddNote(int line, CrontabSeverity severity, string message) =>
         notes.Add(new CrontabNote(line, severity, message, lines[line - 1].Trim(' ', '\t')));
 
-    private void Line(int number, string line)
+    private void ReadLine(int number, string line)
     {
         var text = line.Trim(' ', '\t');
         void Note(CrontabSeverity severity, string message) => AddNote(number, severity, message);
 
-        written |= text.StartsWith(CrontabWriting.Mark, StringComparison.Ordinal);
+        isDcronExport |= text.StartsWith(CrontabExportPass.HeaderPrefix, StringComparison.Ordinal);
         if (text.Length == 0) return;
         if (text[0] == '#')
             Comments.Read(number, text);
         else if (!CrontabVariables.TryRead(text, out var name, out var value, out var wrong))
-            Entry(number, line.TrimStart(' ', '\t'), Note);
+            ReadEntry(number, line.TrimStart(' ', '\t'), Note);
         else if (wrong is not null)
             Note(CrontabSeverity.Error, wrong);
         else
             variables.Set(name, value, number, Note);
     }
 
-    private void Entry(int number, string line, Action<CrontabSeverity, string> note)
+    private void ReadEntry(int number, string line, Action<CrontabSeverity, string> note)
     {
-        var directives = Comments.Take(number).Directives;
+        var directives = Comments.ConsumeDirectives(number).Directives;
         var pinned = directives.Name;
-        if (CrontabEntry.Read(line, format, told: options.System is not null || options.User is not null, note) is not { } entry) return;
-        if (variables.WrongZoneLine is { } zoneLine)
+        if (CrontabEntry.Read(line, format, isFormatSpecified: options.System is not null || options.User is not null, note) is not { } entry) return;
+        if (variables.InvalidZoneLine is { } zoneLine)
         {
             note(CrontabSeverity.Error, $"not imported because the time zone on line {zoneLine} is unknown");
             return;
         }
 
         var user = entry.User ?? options.User;
-        var (name, former) = pinned is null ? UnusedNameOf(entry) : (pinned, pinned);
+        var (name, former) = pinned is null ? DeriveUniqueName(entry) : (pinned, pinned);
         if (pinned is not null && names.Contains(pinned))
         {
             note(CrontabSeverity.Error, $"the name {pinned} is already used by an earlier line");
             return;
         }
 
-        if (Define(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition) return;
+        if (BuildDefinition(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition) return;
         definition = directives.ApplyTo(definition, entry.Flags);
         if (documents.FirstProblem(definition) is { } problem)
             note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
         names.UnionWith([name, former]);
-        var hasZone = written || (variables.TimeZone ?? options.TimeZone) is not null;
+        var hasZone = isDcronExport || (variables.TimeZone ?? options.TimeZone) is not null;
         JobId? formerName = former == name ? null : JobId.Of(former);
         jobs.Add(new CrontabJob(number, definition) { Flags = entry.Flags, HasTimeZone = hasZone, FormerName = formerName });
     }
 
-    private (string Name, string Former) UnusedNameOf(CrontabEntry entry)
+    private (string Name, string Former) DeriveUniqueName(CrontabEntry entry)
     {
-        var (name, former) = NameOf(entry);
-        var unused = Unused(former);
-        return name == former || options.Exists?.Invoke(JobId.Of(unused)) == true ? (unused, unused) : (Unused(name + unused[former.Length..]), unused);
+        var (name, former) = DeriveName(entry);
+        var unused = MakeUnique(former);
+        return name == former || options.JobExists?.Invoke(JobId.Of(unused)) == true ? (unused, unused) : (MakeUnique(name + unused[former.Length..]), unused);
     }
 
     // Names must stay stable. Release 0.2.0 treated flags, and a user name before them, as part of the command.
-    private (string Name, string Former) NameOf(CrontabEntry entry)
+    private (string Name, string Former) DeriveName(CrontabEntry entry)
     {
         var wasOneCommand = entry.Flags != CrontabFlags.None || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
         return entry.User is { } user && !wasOneCommand
@@ -172,11 +172,11 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
             : CrontabNames.Derive(options.Prefix, entry.Schedule, options.User ?? "", entry.AfterSchedule);
     }
 
-    private JobDefinition? Define(JobId name, CrontabEntry entry, string? user, bool isBare, Action<CrontabSeverity, string> note)
+    private JobDefinition? BuildDefinition(JobId name, CrontabEntry entry, string? user, bool isBare, Action<CrontabSeverity, string> note)
     {
         var text = entry.Fields is null ? entry.Schedule : CrontabTimes.Translate(entry.Fields, name, note);
         if (text is null) return null;
-        if (!ScheduleParser.TryParse(text, variables.TimeZone ?? TimeZone, name, out var schedule, out var problems))
+        if (!ScheduleParser.TryParse(text, variables.TimeZone ?? DefaultTimeZone, name, out var schedule, out var problems))
         {
             note(CrontabSeverity.Error, string.Join("; ", problems.Select(problem => problem.Message).Distinct()));
             return null;
@@ -187,7 +187,7 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
                 + "dcrond; in a cluster, on one node, and only after all nodes were stopped");
 
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
-        foreach (var mistake in CrontabMistakes.OfCommand(entry.Command, variables.Shell)) note(CrontabSeverity.Warning, mistake);
+        foreach (var mistake in CrontabMistakes.CheckCommand(entry.Command, variables.Shell)) note(CrontabSeverity.Warning, mistake);
         return new JobDefinition
         {
             Name = name,
@@ -198,15 +198,15 @@ internal sealed class CrontabReading(string[] lines, CrontabOptions options, Cro
                 Command = CrontabCommand.Trim(command, stdin),
                 Stdin = stdin,
                 Shell = variables.Shell,
-                WorkingDirectory = isBare ? variables.Home : CrontabSurroundings.FolderOf(variables.Home, user),
-                Environment = isBare ? variables.Environment.RemoveRange(variables.Environment.Keys.Where(CrontabSurroundings.Steers)) : variables.Environment,
+                WorkingDirectory = isBare ? variables.Home : CrontabLineEnvironment.GetWorkingDirectory(variables.Home, user),
+                Environment = isBare ? variables.Environment.RemoveRange(variables.Environment.Keys.Where(CrontabLineEnvironment.IsControlVariable)) : variables.Environment,
                 User = user,
             },
         };
     }
 
     // A duplicate line is a separate job, as in cron.
-    private string Unused(string name)
+    private string MakeUnique(string name)
     {
         if (!names.Contains(name)) return name;
         var number = nextNumbers.GetValueOrDefault(name, 2);

@@ -6,9 +6,9 @@ namespace Dcron.Core.Crontabs;
 /// <summary>The section <c>dcron.crontabs</c>, which reference.conf describes. All paths are absolute.</summary>
 public sealed record CrontabSettings
 {
-    public ImmutableArray<string> System { get; init; } = [];
+    public ImmutableArray<string> SystemPaths { get; init; } = [];
 
-    public string? Spool { get; init; }
+    public string? SpoolDirectory { get; init; }
 
     /// <summary>The user crontab of <c>dcrond --crontab</c>.</summary>
     public string? File { get; init; }
@@ -22,5 +22,5 @@ public sealed record CrontabSettings
 
     public string? Sendmail { get; init; }
 
-    public bool WatchesAny => !System.IsEmpty || Spool is not null || File is not null;
+    public bool WatchesAny => !SystemPaths.IsEmpty || SpoolDirectory is not null || File is not null;
 }

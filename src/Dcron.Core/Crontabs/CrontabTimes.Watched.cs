@@ -14,8 +14,8 @@ internal static partial class CrontabTimes
         var plain = new string[5];
         for (var i = 0; i < 5; i++)
         {
-            var isExtension = fields[i] is [var first, ..] && (!isStrict || first == 'H' || fields[i].Contains('~')) && IsValidAlone(fields[i], i, job);
-            if ((isExtension ? fields[i] : AsCronReads(fields[i], i, notes)) is not { } field)
+            var isExtension = fields[i] is [var first, ..] && (!isStrict || first == 'H' || fields[i].Contains('~')) && IsValidField(fields[i], i, job);
+            if ((isExtension ? fields[i] : NormalizeLikeCron(fields[i], i, notes)) is not { } field)
             {
                 var (name, low, high) = Fields[i];
                 notes(CrontabSeverity.Error, $"bad {name.Replace(' ', '-')}: expected *, numbers from {low} to {high}, ranges, or a step after * or a range");
@@ -25,14 +25,14 @@ internal static partial class CrontabTimes
             plain[i] = field;
         }
 
-        if (plain[2].Length > 0 && plain[3].Length > 0 && !Exists(plain[2], plain[3])) plain[2] = "";
+        if (plain[2].Length > 0 && plain[3].Length > 0 && !DayOccursInMonth(plain[2], plain[3])) plain[2] = "";
         // When both day fields are restricted, either may match. If one matches nothing, only the other applies.
         if (fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?') && (plain[2].Length == 0) != (plain[4].Length == 0))
             plain[plain[2].Length == 0 ? 2 : 4] = "*";
-        return plain.Contains("") ? ManualSchedule.Word : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
+        return plain.Contains("") ? ManualSchedule.Keyword : Translate(plain, job, (_, warning) => hints?.Invoke(warning));
     }
 
-    private static bool IsValidAlone(string field, int index, JobId job)
+    private static bool IsValidField(string field, int index, JobId job)
     {
         string[] alone = ["*", "*", "*", "*", "*"];
         alone[index] = field;
@@ -40,22 +40,22 @@ internal static partial class CrontabTimes
     }
 
     /// <summary>Removes the parts of a field that cron ignores. Empty if it matches nothing, and null if cron rejects it.</summary>
-    private static string? AsCronReads(string field, int index, Action<CrontabSeverity, string> notes)
+    private static string? NormalizeLikeCron(string field, int index, Action<CrontabSeverity, string> notes)
     {
         var (name, low, high) = Fields[index];
         var items = new List<string>();
         foreach (var item in field.Split(','))
         {
-            if (CronItem().Match(item) is not { Success: true } shape) return null;
+            if (CronItemPattern().Match(item) is not { Success: true } shape) return null;
             var (first, last, step) = (shape.Groups["from"], shape.Groups["to"], shape.Groups["step"]);
-            var from = first.Success ? Value(first.Value, index) : low;
-            var to = last.Success ? Value(last.Value, index) : first.Success ? from : high;
+            var from = first.Success ? ParseValue(first.Value, index) : low;
+            var to = last.Success ? ParseValue(last.Value, index) : first.Success ? from : high;
             if (!(from >= low && from <= high && to >= low && to <= high)) return null;
             var stride = 1;
             if (step.Success && !int.TryParse(step.Value, NumberStyles.None, CultureInfo.InvariantCulture, out stride)) return null;
             if (stride == 0 || (step.Success && first.Success && !last.Success)) return null;
 
-            var range = first.Success ? Short(first.Value, from) + (last.Success ? $"-{Short(last.Value, to)}" : "") : field[0] == '*' ? "*" : $"{low}-{high}";
+            var range = first.Success ? TrimZeroPadding(first.Value, from) + (last.Success ? $"-{TrimZeroPadding(last.Value, to)}" : "") : field[0] == '*' ? "*" : $"{low}-{high}";
             if (from <= to) items.Add(step.Success ? $"{range}/{stride}" : range);
             else notes(CrontabSeverity.Warning, $"the {name} range {from}-{to} is reversed and matches nothing, as in cron; write {from}-{high},{low}-{to}");
 
@@ -67,9 +67,9 @@ internal static partial class CrontabTimes
         return string.Join(',', items);
 
         // Cronos reads at most two digits.
-        static string Short(string text, int? value) => text is ['0', _, _, ..] ? $"{value}" : text;
+        static string TrimZeroPadding(string text, int? value) => text is ['0', _, _, ..] ? $"{value}" : text;
     }
 
     [GeneratedRegex(@"^(\*|(?<from>[0-9A-Za-z]+)(-(?<to>[0-9A-Za-z]*))?)(/(?<step>[0-9A-Za-z]*))?", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex CronItem();
+    private static partial Regex CronItemPattern();
 }

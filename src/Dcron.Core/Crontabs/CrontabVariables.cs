@@ -9,11 +9,11 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Tracks a crontab's <c>NAME=value</c> lines and the job settings that they imply.</summary>
 internal sealed partial class CrontabVariables
 {
-    private const string Mail = CrontabSurroundings.Mail;
-    private const string Zone = CrontabSurroundings.Zone;
+    private const string MailVariable = CrontabLineEnvironment.MailVariable;
+    private const string ZoneVariable = CrontabLineEnvironment.ZoneVariable;
 
     /// <summary>Cron settings that Dcron does not support, each with advice for the warning.</summary>
-    private static readonly Dictionary<string, string> NotCarriedOver = new()
+    private static readonly Dictionary<string, string> UnsupportedVariables = new()
     {
         ["RANDOM_DELAY"] = "to spread load, use H in the schedule's minute field",
         ["START_HOURS_RANGE"] = "it is an anacron setting; put the hours in the schedule",
@@ -23,36 +23,36 @@ internal sealed partial class CrontabVariables
     };
 
     private readonly Dictionary<string, string> values = [];
-    private int? wrongZoneLine;
+    private int? invalidZoneLine;
 
     /// <summary>The variables that commands receive, including cron's control variables.</summary>
     public ImmutableSortedDictionary<string, string> Environment { get; private set; } = ImmutableSortedDictionary<string, string>.Empty;
 
-    public string? Shell => NotEmpty(CrontabSurroundings.Shell);
+    public string? Shell => GetNonEmpty(CrontabLineEnvironment.ShellVariable);
 
-    public string? Home => NotEmpty("HOME");
+    public string? Home => GetNonEmpty("HOME");
 
-    public Owner Owner => NotEmpty(Mail) is { } email ? new Owner("", email) : Owner.None;
+    public Owner Owner => GetNonEmpty(MailVariable) is { } email ? new Owner("", email) : Owner.None;
 
     /// <summary>CRON_TZ, or else TZ. Null if neither is set.</summary>
-    public string? TimeZone => NotEmpty(Zone) ?? NotEmpty("TZ")?.TrimStart(':');
+    public string? TimeZone => GetNonEmpty(ZoneVariable) ?? GetNonEmpty("TZ")?.TrimStart(':');
 
     /// <summary>The line that set the current time zone, if that zone is invalid.</summary>
-    public int? WrongZoneLine => wrongZoneLine;
+    public int? InvalidZoneLine => invalidZoneLine;
 
     /// <summary>Whether the variable is a cron setting that Dcron does not support.</summary>
-    public static bool IsForCronAlone(string name) => NotCarriedOver.ContainsKey(name);
+    public static bool IsUnsupported(string name) => UnsupportedVariables.ContainsKey(name);
 
     /// <summary>Parses an assignment. Returns false if the line is not one.</summary>
-    /// <param name="wrong">The error, if the assignment is malformed.</param>
+    /// <param name="error">The error, if the assignment is malformed.</param>
     /// <param name="acceptsAnyName">As in cron, the name may be empty, or contain quotes and <c>#</c>.</param>
-    public static bool TryRead(string line, out string name, out string value, out string? wrong, bool acceptsAnyName = false)
+    public static bool TryRead(string line, out string name, out string value, out string? error, bool acceptsAnyName = false)
     {
-        var shape = Assignment().Match(line);
-        if (!shape.Success && acceptsAnyName) shape = OddAssignment().Match(line);
+        var shape = AssignmentPattern().Match(line);
+        if (!shape.Success && acceptsAnyName) shape = LenientAssignmentPattern().Match(line);
         name = shape.Groups["quoted"].Success ? shape.Groups["quoted"].Value : shape.Groups["name"].Value;
         value = "";
-        wrong = null;
+        error = null;
         if (!shape.Success) return false;
 
         var text = shape.Groups["value"].Value.Trim(' ', '\t');
@@ -63,8 +63,8 @@ internal sealed partial class CrontabVariables
         }
 
         var close = text.IndexOf(text[0], 1);
-        if (close < 0) wrong = $"missing closing quote {text[0]}";
-        else if (close < text.Length - 1) wrong = "unexpected text after the closing quote; quote the whole value or none of it";
+        if (close < 0) error = $"missing closing quote {text[0]}";
+        else if (close < text.Length - 1) error = "unexpected text after the closing quote; quote the whole value or none of it";
         else value = text[1..^1];
         return true;
     }
@@ -84,15 +84,15 @@ internal sealed partial class CrontabVariables
 
     public void Set(string name, string value, int line, Action<CrontabSeverity, string> notes)
     {
-        if (NotCarriedOver.TryGetValue(name, out var instead))
+        if (UnsupportedVariables.TryGetValue(name, out var instead))
             notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
-        foreach (var mistake in CrontabMistakes.OfVariable(name, value)) notes(CrontabSeverity.Warning, mistake);
-        if (name is Mail && value.Length > 0) notes(CrontabSeverity.Warning, MailWarning(value));
+        foreach (var mistake in CrontabMistakes.CheckVariable(name, value)) notes(CrontabSeverity.Warning, mistake);
+        if (name is MailVariable && value.Length > 0) notes(CrontabSeverity.Warning, MailWarning(value));
         values[name] = value;
-        if (name is Zone or "TZ") CheckZone(name, line, notes);
-        Environment = value.Length == 0 && CrontabSurroundings.Steers(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
+        if (name is ZoneVariable or "TZ") CheckZone(name, line, notes);
+        Environment = value.Length == 0 && CrontabLineEnvironment.IsControlVariable(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
         // TZ sets the schedule's zone when CRON_TZ is absent, so an equivalent crontab needs both.
-        Environment = TimeZone is { } zone ? Environment.SetItem(Zone, zone) : Environment.Remove(Zone);
+        Environment = TimeZone is { } zone ? Environment.SetItem(ZoneVariable, zone) : Environment.Remove(ZoneVariable);
     }
 
     private static string MailWarning(string recipients) => "job output will not be mailed; Dcron keeps it in the history. "
@@ -103,21 +103,21 @@ internal sealed partial class CrontabVariables
     private void CheckZone(string name, int line, Action<CrontabSeverity, string> notes)
     {
         var problems = new List<Problem>();
-        ZoneClock.Read(TimeZone, problems);
+        ZoneClock.Resolve(TimeZone, problems);
         foreach (var problem in problems) notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
-        wrongZoneLine = problems.Count > 0 ? line : null;
-        if (name == "TZ" && problems.Count == 0 && NotEmpty(Zone) is null && TimeZone is not null)
+        invalidZoneLine = problems.Count > 0 ? line : null;
+        if (name == "TZ" && problems.Count == 0 && GetNonEmpty(ZoneVariable) is null && TimeZone is not null)
             notes(CrontabSeverity.Warning,
                 $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands");
     }
 
-    private string? NotEmpty(string name) => values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
+    private string? GetNonEmpty(string name) => values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;
 
     [GeneratedRegex(
         """^[ \t]*("(?<quoted>[^"]+)"|'(?<quoted>[^']+)'|(?<name>[^ \t="'#]+))[ \t]*=(?<value>.*)$""",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Assignment();
+    private static partial Regex AssignmentPattern();
 
     [GeneratedRegex("""^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex OddAssignment();
+    private static partial Regex LenientAssignmentPattern();
 }

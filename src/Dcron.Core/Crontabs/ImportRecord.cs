@@ -12,8 +12,8 @@ public static class ImportRecord
     private const string Key = "crontab";
 
     /// <summary>The import source that may prune the job, or null if there is none.</summary>
-    public static string? SourceOf(JobDefinition job) =>
-        job.Labels.TryGetValue(SourceLabel, out var source) && Member(job, "job") is { ValueKind: JsonValueKind.String } name
+    public static string? FindSource(JobDefinition job) =>
+        job.Labels.TryGetValue(SourceLabel, out var source) && ReadProperty(job, "job") is { ValueKind: JsonValueKind.String } name
         && name.ValueEquals(job.Name.Value)
             ? source
             : null;
@@ -25,8 +25,8 @@ public static class ImportRecord
     internal static JobDefinition Remove(JobDefinition job) => job with { Labels = job.Labels.Remove(SourceLabel), Foreign = job.Foreign.Remove(Key) };
 
     /// <summary>The fields that the previous import set, or null if the job has no readable record.</summary>
-    internal static IEnumerable<string>? FieldsOf(JobDefinition job) =>
-        Member(job, "fields") is { ValueKind: JsonValueKind.Array } fields ? fields.EnumerateArray().Select(field => field.ToString()) : null;
+    internal static IEnumerable<string>? FindImportedFields(JobDefinition job) =>
+        ReadProperty(job, "fields") is { ValueKind: JsonValueKind.Array } fields ? fields.EnumerateArray().Select(field => field.ToString()) : null;
 
     internal static JobDefinition Write(JobDefinition job, IEnumerable<string> fields, string? source)
     {
@@ -39,7 +39,7 @@ public static class ImportRecord
     }
 
     // The record is untrusted: any editor of the job can change it.
-    private static JsonElement? Member(JobDefinition job, string name)
+    private static JsonElement? ReadProperty(JobDefinition job, string name)
     {
         if (!job.Foreign.TryGetValue(Key, out var text)) return null;
         try

@@ -6,17 +6,17 @@ namespace Dcron.Core.Crontabs;
 /// <summary>Recognizes a line that has become another job, because its file was renamed, or its <c>name</c> or <c>once</c> directive changed.</summary>
 public static class RenamedLines
 {
-    public static (string? User, string? Command) CommandOf(JobDefinition line) => (((ShellWork)line.Work).User, ((ShellWork)line.Work).Command);
+    public static (string? User, string? Command) GetUserAndCommand(JobDefinition line) => (((ShellWork)line.Work).User, ((ShellWork)line.Work).Command);
 
     /// <summary>Maps each renamed line to its previous job. Unchanged lines are paired first, in file order.</summary>
     public static Dictionary<JobId, JobId> Match(IEnumerable<JobDefinition> removed, IEnumerable<JobDefinition> added)
     {
         var (earlier, before, after) = (new Dictionary<JobId, JobId>(), removed.OrderBy(line => line.Crontab!.Line).ToList(), added.ToList());
-        Pair(line => line.Crontab!.Digest);
-        Pair(CommandOf);
+        PairBy(line => line.Crontab!.Digest);
+        PairBy(GetUserAndCommand);
         return earlier;
 
-        void Pair<TKey>(Func<JobDefinition, TKey> by)
+        void PairBy<TKey>(Func<JobDefinition, TKey> by)
         {
             var free = before.ExceptBy(earlier.Values, line => line.Name).ToLookup(by);
             foreach (var equal in after.Where(line => !earlier.ContainsKey(line.Name)).ToLookup(by))

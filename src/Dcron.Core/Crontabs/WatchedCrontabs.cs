@@ -18,11 +18,11 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public static readonly WatchedCrontabs None = new([], []);
 
-    /// <summary>For the log only. See <see cref="WatchedReading.Hints"/>.</summary>
+    /// <summary>For the log only. See <see cref="WatchedParseResult.Hints"/>.</summary>
     public ImmutableArray<string> Hints { get; init; } = [];
 
     /// <summary>The files that are skipped because of their names, except backups and other leftovers.</summary>
-    public ImmutableArray<string> Misnamed { get; init; } = [];
+    public ImmutableArray<string> MisnamedFiles { get; init; } = [];
 
     public ImmutableArray<InactiveLine> Inactive { get; init; } = [];
 
@@ -38,10 +38,10 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
 {
     /// <summary>The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.</summary>
-    public JobDefinition Declared => Job with { Work = Declare((ShellWork)Job.Work) };
+    public JobDefinition DeclaredJob => Job with { Work = SanitizeWork((ShellWork)Job.Work) };
 
     // cron runs commands with control characters, which a job document cannot hold.
-    private static ShellWork Declare(ShellWork work)
+    private static ShellWork SanitizeWork(ShellWork work)
     {
         var command = work.Command;
         if (command is not null && command.Any(char.IsControl))

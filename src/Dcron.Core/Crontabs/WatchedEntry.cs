@@ -19,12 +19,12 @@ internal sealed record WatchedEntry(
 
     public string Command => Work.Command!;
 
-    public string Schedule => string.Join(UnionSchedule.Separator, Ordered.Select(entry => entry.Schedule));
+    public string Schedule => string.Join(UnionSchedule.Separator, OrderedEntries.Select(entry => entry.Schedule));
 
     /// <summary>A hash of everything that the digest covers, except the schedule.</summary>
-    public string Options => Hash(
+    public string OptionsHash => Hash(
     [
-        TimeZone, Account, Command, $"{Directives.Timeout?.Ticks}", $"{Directives.Retries}", $"{(int)Directives.OverlapWith(Flags)}",
+        TimeZone, Account, Command, $"{Directives.Timeout?.Ticks}", $"{Directives.Retries}", $"{(int)Directives.GetOverlapPolicy(Flags)}",
         MailsOnlyFailures ? "n" : "", .. Directives.Labels.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal),
         .. Directives.SuccessExitCodes.Select(code => $"{code}"),
     ]);
@@ -33,20 +33,20 @@ internal sealed record WatchedEntry(
 
     private bool MailsOnlyFailures => Flags.HasFlag(CrontabFlags.MailOnlyOnFailure);
 
-    private IEnumerable<CrontabEntry> Ordered => Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
+    private IEnumerable<CrontabEntry> OrderedEntries => Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
 
     /// <summary>Keys and digests are compared between releases, so neither this hash nor its inputs may change.</summary>
     public static string Hash(params string?[] parts) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
 
     /// <summary>Builds the line's job. Null if the joined schedule is too long.</summary>
-    public WatchedLine? Define(WatchedFile file, KnownLine identity)
+    public WatchedLine? BuildLine(WatchedFile file, KnownLine identity)
     {
         // H and ~ depend on the job name, which is equal on all nodes for a once line.
-        var name = identity.NameIn(file);
-        var parts = Ordered
+        var name = identity.GetJobName(file);
+        var parts = OrderedEntries
             .Select(entry => entry.Fields is null ? entry.Schedule : CrontabTimes.TranslateWatched(entry.Fields, name, !file.IsStandalone, (_, _) => { }))
-            .Where(part => part != ManualSchedule.Word).DefaultIfEmpty(ManualSchedule.Word);
+            .Where(part => part != ManualSchedule.Keyword).DefaultIfEmpty(ManualSchedule.Keyword);
         if (!ScheduleParser.TryParse(string.Join($" {UnionSchedule.Separator} ", parts), TimeZone, name, out var schedule, out _)) return null;
 
         var job = new JobDefinition
@@ -58,16 +58,16 @@ internal sealed record WatchedEntry(
             CopyOutput = file.IsStandalone ? [new OutputCopy(OutputPlace.Log)] : [],
             Crontab = new CrontabSource
             {
-                File = file.Path, Line = Line, Key = identity.Key, Digest = Hash(Schedule, Options), Nodes = [file.Node], IsLocal = !Directives.IsOnce,
+                File = file.Path, Line = Line, Key = identity.Key, Digest = Hash(Schedule, OptionsHash), Nodes = [file.Node], IsLocal = !Directives.IsOnce,
             },
         };
         return new WatchedLine(Directives.ApplyTo(job, Flags), new CronLaunch
         {
             Flavor = file.Flavor,
-            Logged = file.IsStandalone ? (file.Path, Line) : null,
+            LogLocation = file.IsStandalone ? (file.Path, Line) : null,
             Sendmail = file.IsStandalone ? null : file.Sendmail,
             MailsOnlyFailures = MailsOnlyFailures,
-            MayUseSecrets = file.IsRoots,
+            MayUseSecrets = file.IsOwnedByRoot,
             InheritsEnvironment = file.IsStandalone,
         });
     }

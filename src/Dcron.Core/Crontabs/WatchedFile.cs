@@ -15,7 +15,7 @@ public sealed record WatchedFile(string Path, string Node)
     public string? Account { get; init; }
 
     /// <summary>Whether the crontab belongs to root, and may therefore set labels and refer to secrets.</summary>
-    public bool IsRoots { get; init; }
+    public bool IsOwnedByRoot { get; init; }
 
     /// <summary>Whether this is the file of <c>dcrond --crontab</c>. No cron daemon has read it, so cron's reasons to ignore a file do not apply.</summary>
     public bool IsStandalone { get; init; }
@@ -36,7 +36,7 @@ public sealed record WatchedFile(string Path, string Node)
 /// <param name="Notes">Errors and warnings. Viewers see them, so they quote no variables or commands, and their <c>Text</c> is empty.</param>
 /// <param name="Memory">The state to pass to the next read of the same file.</param>
 /// <param name="IsIgnored">Whether the result has no lines because cron would ignore the file and it was never valid.</param>
-public sealed record WatchedReading(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedMemory Memory, bool IsIgnored)
+public sealed record WatchedParseResult(ImmutableArray<WatchedLine> Lines, ImmutableArray<CrontabNote> Notes, WatchedFileState Memory, bool IsIgnored)
 {
     /// <summary>Probable mistakes in lines that run exactly as under cron. They are logged, but do not count as node problems.</summary>
     public ImmutableArray<CrontabNote> Hints { get; init; } = [];
@@ -44,15 +44,15 @@ public sealed record WatchedReading(ImmutableArray<WatchedLine> Lines, Immutable
 
 /// <summary>The state that a node stores per file, so that jobs keep their names across edits and restarts.</summary>
 /// <param name="BrokenLines">A hash of the lines with errors, or empty if there are none.</param>
-public sealed record WatchedMemory(bool WasValid, string BrokenLines, IReadOnlyList<KnownLine> Lines)
+public sealed record WatchedFileState(bool WasValid, string BrokenLines, IReadOnlyList<KnownLine> Lines)
 {
-    public static readonly WatchedMemory None = new(false, "", []);
+    public static readonly WatchedFileState None = new(false, "", []);
 }
 
 /// <summary>A job from the previous read. Schedule, command and program are hashes, which are empty if the line alone determines the key.</summary>
 /// <param name="IsBroken">Whether the job's line probably contains an error. The job does not run, but is not deleted.</param>
 public sealed record KnownLine(string Account, string Key, string Slug, bool IsOnce, string Schedule, string Command, string Program, bool IsBroken)
 {
-    public JobId NameIn(WatchedFile file) => WatchedNames.Of(
+    public JobId GetJobName(WatchedFile file) => WatchedNames.Create(
         Slug, new() { File = file.Path, Line = 1, Key = Key, Digest = "", Nodes = [file.Node], IsLocal = !IsOnce }, Account);
 }

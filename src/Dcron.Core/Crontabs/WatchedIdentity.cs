@@ -6,27 +6,27 @@ namespace Dcron.Core.Crontabs;
 internal static class WatchedIdentity
 {
     /// <summary>Joins the <c>once</c> lines that differ only in their schedule.</summary>
-    public static List<WatchedEntry> Join(List<WatchedEntry> entries) =>
+    public static List<WatchedEntry> MergeOnceLines(List<WatchedEntry> entries) =>
     [
-        .. entries.GroupBy(entry => entry.Directives.IsOnce ? (0, entry.Name, entry.Options, entry.Work) : (entry.Line, null, "", entry.Work))
+        .. entries.GroupBy(entry => entry.Directives.IsOnce ? (0, entry.Name, entry.OptionsHash, entry.Work) : (entry.Line, null, "", entry.Work))
             .Select(equal => equal.First() with { Entries = [.. equal.SelectMany(entry => entry.Entries)] }),
     ];
 
     /// <summary>One identity for each entry, with distinct keys within an account.</summary>
     public static KnownLine[] Assign(List<WatchedEntry> entries, WatchedFile file, IReadOnlyList<KnownLine> before)
     {
-        var lines = entries.Select(Describe).ToArray();
+        var lines = entries.Select(ToKnownLine).ToArray();
         var free = before.Where(line => line.Command.Length > 0).ToList();
-        Match(lines, free, line => line.Schedule + line.Command, mustBeUnique: false);
-        Match(lines, free, line => line.Command, mustBeUnique: false);
-        Match(lines, free, line => line.Schedule + line.Program, mustBeUnique: true);
+        ReuseMatchingKeys(lines, free, line => line.Schedule + line.Command, mustBeUnique: false);
+        ReuseMatchingKeys(lines, free, line => line.Command, mustBeUnique: false);
+        ReuseMatchingKeys(lines, free, line => line.Schedule + line.Program, mustBeUnique: true);
 
         var taken = lines.Select(line => (line.Account, line.Key)).ToHashSet();
         var counters = new Dictionary<(string, string), int>();
         for (var i = 0; i < lines.Length; i++)
         {
             if (lines[i].Key.Length > 0) continue;
-            var (account, basis) = (entries[i].Account, BasisOf(entries[i], file));
+            var (account, basis) = (entries[i].Account, GetKeyBasis(entries[i], file));
             var counter = counters.GetValueOrDefault((account, basis));
             while (!taken.Add((account, Hash(basis, $"{counter}")))) counter++;
             counters[(account, basis)] = counter;
@@ -37,24 +37,24 @@ internal static class WatchedIdentity
     }
 
     // The owner is part of the key. Otherwise alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
-    private static string BasisOf(WatchedEntry entry, WatchedFile file)
+    private static string GetKeyBasis(WatchedEntry entry, WatchedFile file)
     {
-        var owner = file.IsRoots ? "root" : "user";
+        var owner = file.IsOwnedByRoot ? "root" : "user";
         var scope = entry.Directives.IsOnce ? $"once {owner} {file.Group}" : "plain";
         var identity = entry.Name is { } name ? $"name {name}" : $"command {entry.Command}";
         return Hash(scope, identity);
     }
 
-    private static KnownLine Describe(WatchedEntry entry)
+    private static KnownLine ToKnownLine(WatchedEntry entry)
     {
-        var slug = entry.Name is { } name ? WatchedSlugs.OfName(name) : WatchedSlugs.OfCommand(entry.Command);
+        var slug = entry.Name is { } name ? WatchedSlugs.FromName(name) : WatchedSlugs.FromCommand(entry.Command);
         var line = new KnownLine(entry.Account, "", slug, entry.Directives.IsOnce, "", "", "", IsBroken: false);
         if (line.IsOnce || entry.Name is not null) return line;
         return line with { Schedule = Hash(entry.Schedule), Command = Hash(entry.Command), Program = Hash(slug) };
     }
 
     // Equal lines are paired in file order.
-    private static void Match(KnownLine[] lines, List<KnownLine> free, Func<KnownLine, string> by, bool mustBeUnique)
+    private static void ReuseMatchingKeys(KnownLine[] lines, List<KnownLine> free, Func<KnownLine, string> by, bool mustBeUnique)
     {
         var candidates = free.ToLookup(line => (line.Account, by(line)));
         var open = Enumerable.Range(0, lines.Length).Where(i => lines[i] is { Key: "", Command: not "" }).ToLookup(i => (lines[i].Account, by(lines[i])));

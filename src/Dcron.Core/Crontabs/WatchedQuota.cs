@@ -20,7 +20,7 @@ public static class WatchedQuota
                 if (byName.TryAdd(line.Job.Name, line))
                 {
                     (count, size) = (count + 1, size + SizeOf(line));
-                    ranked.Add((line, !file.IsRoots, Math.Max(count / WatchedCrontabs.MaxLines, size / WatchedCrontabs.MaxBytes)));
+                    ranked.Add((line, !file.IsOwnedByRoot, Math.Max(count / WatchedCrontabs.MaxLines, size / WatchedCrontabs.MaxBytes)));
                 }
                 else if (byName[line.Job.Name].Job.Crontab is { } first && first.Digest != line.Job.Crontab!.Digest)
                 {
@@ -45,7 +45,7 @@ public static class WatchedQuota
 
     private static int SizeOf(WatchedLine line)
     {
-        var job = line.Declared;
+        var job = line.DeclaredJob;
         var work = (ShellWork)job.Work;
         string?[] texts = [job.Crontab!.File, job.Schedule.Text, work.Command, work.Shell, work.WorkingDirectory, .. job.Labels.Keys, .. job.Labels.Values];
         return texts.Sum(text => Encoding.UTF8.GetByteCount(text ?? ""));

@@ -9,7 +9,7 @@ namespace Dcron.Core.Crontabs;
 internal static partial class WatchedSlugs
 {
     // Commands that only prepare or guard the real one. They are skipped up to the next operator.
-    private static readonly HashSet<string> Preparations =
+    private static readonly HashSet<string> SetupCommands =
         ["cd", "test", "[", "[[", "command", "which", "export", "set", "ulimit", "umask", "sleep", "true", ":", ".", "source", "for", "exit", "fi", "done"];
 
     private static readonly HashSet<string> Keywords = ["if", "then", "else", "elif", "while", "do", "!", "{", "}", "exec"];
@@ -26,15 +26,15 @@ internal static partial class WatchedSlugs
     // The first argument of these programs is a task name, which is more descriptive than the program's.
     private static readonly HashSet<string> TaskRunners = ["rake", "rails", "artisan", "manage.py", "console", "drush", "wp"];
 
-    public static string OfName(string name) => JobId.TryOf(name, out _) ? name[..Math.Min(name.Length, WatchedNames.MaxSlug)] : CrontabNames.ToSlug(name);
+    public static string FromName(string name) => JobId.TryOf(name, out _) ? name[..Math.Min(name.Length, WatchedNames.MaxSlugLength)] : CrontabNames.ToSlug(name);
 
-    public static string OfCommand(string command)
+    public static string FromCommand(string command)
     {
-        var parts = Operators().Split(Noise().Replace(command, ""));
-        return parts.Select(Program).FirstOrDefault(program => program is not null) is { } found ? CrontabNames.ToSlug(found) : CrontabNames.Slug(command);
+        var parts = OperatorPattern().Split(IgnoredSyntaxPattern().Replace(command, ""));
+        return parts.Select(FindProgramName).FirstOrDefault(program => program is not null) is { } found ? CrontabNames.ToSlug(found) : CrontabNames.GetProgramSlug(command);
     }
 
-    private static string? Program(string part)
+    private static string? FindProgramName(string part)
     {
         var words = part.Split([' ', '\t', '(', ')'], StringSplitOptions.RemoveEmptyEntries);
         var (valued, awaitsLockFile) = ("", false);
@@ -43,9 +43,9 @@ internal static partial class WatchedSlugs
             var word = words[i];
             var name = word.TrimEnd('/').Split('/')[^1];
             if (word is ['-', var option] && valued.Contains(option)) i++;
-            else if (word[0] == '-' || word.Contains('=') || Keywords.Contains(word) || Number().IsMatch(word)) continue;
+            else if (word[0] == '-' || word.Contains('=') || Keywords.Contains(word) || NumberPattern().IsMatch(word)) continue;
             else if (awaitsLockFile) awaitsLockFile = false;
-            else if (Preparations.Contains(name)) return null;
+            else if (SetupCommands.Contains(name)) return null;
             else if (Wrappers.TryGetValue(name.AsSpan().TrimEnd("0123456789.").ToString(), out var options))
                 (valued, awaitsLockFile) = (options, name == "flock");
             else return TaskRunners.Contains(name) && words.ElementAtOrDefault(i + 1) is [not '-', ..] task ? $"{name}-{task}" : name;
@@ -56,11 +56,11 @@ internal static partial class WatchedSlugs
 
     // Substitutions, redirections and quotes. Without its quotes, the argument of "bash -c" reads like any other command.
     [GeneratedRegex("""\$\(\(?[^()]*\)\)?|`[^`]*`|[0-9&]?[<>]+&?[ \t]*[^\s;&|]*|["']""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Noise();
+    private static partial Regex IgnoredSyntaxPattern();
 
     [GeneratedRegex("[;&|]+", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Operators();
+    private static partial Regex OperatorPattern();
 
     [GeneratedRegex("^[0-9][0-9.]*[smhd]?$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
-    private static partial Regex Number();
+    private static partial Regex NumberPattern();
 }

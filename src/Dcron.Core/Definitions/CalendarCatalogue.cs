@@ -26,7 +26,7 @@ public sealed class CalendarCatalogue
 
     public ImmutableSortedDictionary<CalendarId, CalendarDefinition> All { get; }
 
-    public static CalendarCatalogue Of(long version, IEnumerable<CalendarDefinition> calendars) =>
+    public static CalendarCatalogue Create(long version, IEnumerable<CalendarDefinition> calendars) =>
         new(version, calendars.ToImmutableSortedDictionary(c => c.Name, c => c));
 
     /// <summary>Null if there is no calendar with this name.</summary>
@@ -36,7 +36,7 @@ public sealed class CalendarCatalogue
         new(version, All.RemoveRange(deleted).SetItems(put.Select(c => KeyValuePair.Create(c.Name, c))));
 
     /// <summary>The calendars that apply to a job: those that it names, then blackouts. Unknown names are ignored.</summary>
-    public ImmutableArray<CalendarDefinition> AppliedTo(JobDefinition job)
+    public ImmutableArray<CalendarDefinition> GetApplicable(JobDefinition job)
     {
         if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal)) return [];
         var applied = ImmutableArray.CreateBuilder<CalendarDefinition>();
@@ -48,5 +48,5 @@ public sealed class CalendarCatalogue
     }
 
     /// <summary>The calendars that a job names but that do not exist.</summary>
-    public IEnumerable<CalendarId> Missing(JobDefinition job) => job.Calendars.Where(name => !All.ContainsKey(name));
+    public IEnumerable<CalendarId> FindMissing(JobDefinition job) => job.Calendars.Where(name => !All.ContainsKey(name));
 }

@@ -34,5 +34,5 @@ public sealed record CrontabSource
     public override int GetHashCode() => HashCode.Combine(Key, Digest);
 
     /// <summary>Formats the source like <c>/etc/cron.d/php:3 on web1</c>.</summary>
-    public override string ToString() => $"{File}:{Line} on {NameList.Some(Nodes)}";
+    public override string ToString() => $"{File}:{Line} on {NameList.Summarize(Nodes)}";
 }

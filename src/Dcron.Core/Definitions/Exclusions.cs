@@ -5,10 +5,10 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Definitions;
 
 /// <summary>Computes the times that a job's calendars exclude, and where its due times move. It has no side effects. Days are in the job's time zone. Windows, and the days of a calendar in another zone, count as partial days.</summary>
-/// <remarks>With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day. If there is none within <see cref="FurthestMove"/> days, they are skipped. As with cron expressions, a time in a daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in partial days are skipped, never moved.</remarks>
+/// <remarks>With <see cref="OnExcluded.Next"/>, the due times of an excluded day move to the same time on the next allowed day. If there is none within <see cref="MaxMoveDays"/> days, they are skipped. As with cron expressions, a time in a daylight saving gap becomes the first instant after it, and a repeated time uses its first occurrence. Due times in partial days are skipped, never moved.</remarks>
 public sealed class Exclusions
 {
-    public const int FurthestMove = 366;
+    public const int MaxMoveDays = 366;
 
     // The supported range. Earlier times are not needed, and later ones could overflow date arithmetic.
     private static readonly DateTimeOffset Earliest = DateTimeOffset.UnixEpoch;
@@ -16,39 +16,39 @@ public sealed class Exclusions
 
     private readonly string? jobZone;
     private readonly ZoneClock zone;
-    private readonly bool moves;
-    private readonly ImmutableArray<CalendarDefinition> days;
-    private readonly ImmutableArray<(CalendarDefinition Calendar, ZoneClock Zone)> foreignDays;
+    private readonly bool movesDueTimes;
+    private readonly ImmutableArray<CalendarDefinition> sameZoneCalendars;
+    private readonly ImmutableArray<(CalendarDefinition Calendar, ZoneClock Zone)> otherZoneCalendars;
 
     /// <param name="calendars">The calendars that apply to the job, starting with those that it names.</param>
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
     {
-        (jobZone, moves, Calendars) = (job.Schedule.TimeZone, job.OnExcluded == OnExcluded.Next, calendars);
-        zone = ZoneOf(jobZone);
-        days = [.. calendars.Where(IsOwn)];
-        foreignDays = [.. calendars.Where(c => !IsOwn(c)).Select(c => (c, ZoneOf(c.TimeZone)))];
+        (jobZone, movesDueTimes, Calendars) = (job.Schedule.TimeZone, job.OnExcluded == OnExcluded.Next, calendars);
+        zone = GetZoneClock(jobZone);
+        sameZoneCalendars = [.. calendars.Where(UsesJobZone)];
+        otherZoneCalendars = [.. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, GetZoneClock(c.TimeZone)))];
     }
 
     public ImmutableArray<CalendarDefinition> Calendars { get; }
 
     /// <summary>Whether this instance was built for the same job settings and calendars.</summary>
-    internal bool Fit(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
-        jobZone == job.Schedule.TimeZone && moves == (job.OnExcluded == OnExcluded.Next) && Calendars.SequenceEqual(calendars);
+    internal bool Matches(JobDefinition job, ImmutableArray<CalendarDefinition> calendars) =>
+        jobZone == job.Schedule.TimeZone && movesDueTimes == (job.OnExcluded == OnExcluded.Next) && Calendars.SequenceEqual(calendars);
 
     /// <summary>Why this instant is excluded (null if it is not), and the earliest time at which that can change.</summary>
-    public (string? Reason, DateTimeOffset Until) At(DateTimeOffset instant)
+    public (string? Reason, DateTimeOffset Until) GetExclusionAt(DateTimeOffset instant)
     {
         string? reason = null;
         var until = DateTimeOffset.MaxValue;
-        if (!days.IsEmpty)
+        if (!sameZoneCalendars.IsEmpty)
         {
-            reason = Why(DayAt(zone, instant));
+            reason = WhyDayExcluded(DayAt(zone, instant));
             until = EndOfDay(zone, instant);
         }
 
-        foreach (var (calendar, itsZone) in foreignDays)
+        foreach (var (calendar, itsZone) in otherZoneCalendars)
         {
-            if (calendar.WhyNot(DayAt(itsZone, instant)) is { } why) reason ??= $"{calendar.Title}: {why} in {calendar.TimeZone}";
+            if (calendar.WhyExcluded(DayAt(itsZone, instant)) is { } why) reason ??= $"{calendar.Title}: {why} in {calendar.TimeZone}";
             until = Instants.Earlier(until, EndOfDay(itsZone, instant));
         }
 
@@ -56,7 +56,7 @@ public sealed class Exclusions
         {
             foreach (var window in calendar.Windows)
             {
-                var start = window.Around(instant);
+                var start = window.FindStartContaining(instant);
                 if (start is { } from) reason ??= $"{calendar.Title}: its window from {Instants.Text(from)}, {DurationText.Format(window.Duration)} long";
                 until = Instants.Earlier(until, start + window.Duration ?? window.Start.Next(instant) ?? DateTimeOffset.MaxValue);
             }
@@ -66,12 +66,12 @@ public sealed class Exclusions
     }
 
     /// <summary>Why this instant is excluded (null if it is not), and the last whole second of that state, capped at <paramref name="through"/>.</summary>
-    internal (string? Reason, DateTimeOffset Through) SameThrough(DateTimeOffset instant, DateTimeOffset through)
+    internal (string? Reason, DateTimeOffset Through) GetExclusionSpan(DateTimeOffset instant, DateTimeOffset through)
     {
-        var (reason, until) = At(instant);
+        var (reason, until) = GetExclusionAt(instant);
         while (until <= through)
         {
-            var (then, end) = At(until);
+            var (then, end) = GetExclusionAt(until);
             if (then != reason) return (reason, until.AddSeconds(-1));
             until = end;
         }
@@ -80,16 +80,16 @@ public sealed class Exclusions
     }
 
     /// <summary>The schedule's first due time after an instant, taking moved due times into account.</summary>
-    internal DateTimeOffset? Next(Schedule schedule, DateTimeOffset after)
+    internal DateTimeOffset? NextDue(Schedule schedule, DateTimeOffset after)
     {
-        if (!moves || days.IsEmpty || after >= Latest) return schedule.Next(after);
+        if (!movesDueTimes || sameZoneCalendars.IsEmpty || after >= Latest) return schedule.Next(after);
         after = Instants.Later(after, Earliest);
         var day = DayAt(zone, after);
         while (true)
         {
-            var on = Why(day) is null ? day : TargetOf(day) ?? day;
-            if (FirstOn(on, schedule, after) is { } due) return due;
-            if (schedule.Next(StartOf(on.AddDays(1)).AddTicks(-1)) is not { } next) return null;
+            var on = WhyDayExcluded(day) is null ? day : FindNextAllowedDay(day) ?? day;
+            if (FirstDueOn(on, schedule, after) is { } due) return due;
+            if (schedule.Next(StartOfDay(on.AddDays(1)).AddTicks(-1)) is not { } next) return null;
             if (next >= Latest) return next;
             var following = DayAt(zone, next);
             day = following > on ? following : on.AddDays(1);
@@ -97,18 +97,18 @@ public sealed class Exclusions
     }
 
     // The first due time on a day, including those moved from the excluded days before it.
-    private DateTimeOffset? FirstOn(DateOnly day, Schedule schedule, DateTimeOffset after)
+    private DateTimeOffset? FirstDueOn(DateOnly day, Schedule schedule, DateTimeOffset after)
     {
-        var (start, end) = (StartOf(day), StartOf(day.AddDays(1)));
+        var (start, end) = (StartOfDay(day), StartOfDay(day.AddDays(1)));
         var own = schedule.Next(after < start ? start.AddTicks(-1) : after);
         var first = own < end ? own : null;
-        if (Why(day) is not null) return first;
-        var least = after < start ? 0 : LeastTimeOfDay(day, after);
-        for (var excluded = day.AddDays(-1); day.DayNumber - excluded.DayNumber <= FurthestMove && IsLeft(excluded); excluded = excluded.AddDays(-1))
+        if (WhyDayExcluded(day) is not null) return first;
+        var least = after < start ? 0 : EarliestTimeOfDayAfter(day, after);
+        for (var excluded = day.AddDays(-1); day.DayNumber - excluded.DayNumber <= MaxMoveDays && IsExcludedOrSkipped(excluded); excluded = excluded.AddDays(-1))
         {
-            foreach (var time in FirstTimes(excluded, schedule, least))
+            foreach (var time in FirstDueTimesOfDay(excluded, schedule, least))
             {
-                var moved = Utc(zone.FirstTickOf(Midnight(day) + time));
+                var moved = FromUtcTicks(zone.ToUtcTicks(MidnightTicks(day) + time));
                 if (first is null || moved < first) first = moved;
             }
         }
@@ -117,65 +117,65 @@ public sealed class Exclusions
     }
 
     // For each part of the day with a constant UTC offset, yields the first due time of day that is not before `least`.
-    private IEnumerable<long> FirstTimes(DateOnly day, Schedule schedule, long least)
+    private IEnumerable<long> FirstDueTimesOfDay(DateOnly day, Schedule schedule, long least)
     {
-        var (midnight, next) = (Midnight(day), Midnight(day.AddDays(1)));
-        var stretch = zone.StretchAt(zone.FirstTickOf(midnight));
+        var (midnight, next) = (MidnightTicks(day), MidnightTicks(day.AddDays(1)));
+        var stretch = zone.GetPeriodAt(zone.ToUtcTicks(midnight));
         while (true)
         {
             var from = Math.Max(stretch.Start + stretch.Offset, midnight + least);
             var end = Math.Min(stretch.End + stretch.Offset, next);
-            if (from < end && schedule.Next(Utc(from - stretch.Offset - 1)) is { } due && due.UtcTicks + stretch.Offset < end)
+            if (from < end && schedule.Next(FromUtcTicks(from - stretch.Offset - 1)) is { } due && due.UtcTicks + stretch.Offset < end)
                 yield return due.UtcTicks + stretch.Offset - midnight;
             if (stretch.End + stretch.Offset >= next) yield break;
-            stretch = zone.StretchAt(stretch.End);
+            stretch = zone.GetPeriodAt(stretch.End);
         }
     }
 
     // Moved times use the first pass of a repeated hour. If `after` is in the second pass, that whole hour is over.
-    private long LeastTimeOfDay(DateOnly day, DateTimeOffset after)
+    private long EarliestTimeOfDayAfter(DateOnly day, DateTimeOffset after)
     {
-        var stretch = zone.StretchAt(after.UtcTicks);
+        var stretch = zone.GetPeriodAt(after.UtcTicks);
         var local = after.UtcTicks + stretch.Offset;
-        return (local < stretch.RepeatsUntil ? stretch.RepeatsUntil : local + 1) - Midnight(day);
+        return (local < stretch.RepeatsUntil ? stretch.RepeatsUntil : local + 1) - MidnightTicks(day);
     }
 
-    private DateOnly? TargetOf(DateOnly day)
+    private DateOnly? FindNextAllowedDay(DateOnly day)
     {
-        for (var later = 1; later <= FurthestMove; later++)
-            if (!IsLeft(day.AddDays(later))) return day.AddDays(later);
+        for (var later = 1; later <= MaxMoveDays; later++)
+            if (!IsExcludedOrSkipped(day.AddDays(later))) return day.AddDays(later);
         return null;
     }
 
     // Due times cannot move to an excluded day, or to one that the zone skipped by crossing the date line.
-    private bool IsLeft(DateOnly day) => Why(day) is not null || DayAt(zone, StartOf(day)) != day;
+    private bool IsExcludedOrSkipped(DateOnly day) => WhyDayExcluded(day) is not null || DayAt(zone, StartOfDay(day)) != day;
 
-    private string? Why(DateOnly day)
+    private string? WhyDayExcluded(DateOnly day)
     {
-        foreach (var calendar in days)
-            if (calendar.WhyNot(day) is { } why) return $"{calendar.Title}: {why}";
+        foreach (var calendar in sameZoneCalendars)
+            if (calendar.WhyExcluded(day) is { } why) return $"{calendar.Title}: {why}";
         return null;
     }
 
-    private DateTimeOffset StartOf(DateOnly day) => Utc(zone.FirstTickOf(Midnight(day)));
+    private DateTimeOffset StartOfDay(DateOnly day) => FromUtcTicks(zone.ToUtcTicks(MidnightTicks(day)));
 
     private static DateTimeOffset EndOfDay(ZoneClock zone, DateTimeOffset instant)
     {
-        var stretch = zone.StretchAt(instant.UtcTicks);
+        var stretch = zone.GetPeriodAt(instant.UtcTicks);
         var midnight = ((instant.UtcTicks + stretch.Offset) / TimeSpan.TicksPerDay + 1) * TimeSpan.TicksPerDay;
         var end = Math.Min(midnight - stretch.Offset, stretch.End);
-        return end > instant.UtcTicks ? Utc(end) : DateTimeOffset.MaxValue;
+        return end > instant.UtcTicks ? FromUtcTicks(end) : DateTimeOffset.MaxValue;
     }
 
     private static DateOnly DayAt(ZoneClock zone, DateTimeOffset instant) =>
-        DateOnly.FromDayNumber((int)(Math.Clamp(instant.UtcTicks + zone.StretchAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks) / TimeSpan.TicksPerDay));
+        DateOnly.FromDayNumber((int)(Math.Clamp(instant.UtcTicks + zone.GetPeriodAt(instant.UtcTicks).Offset, 0, DateTime.MaxValue.Ticks) / TimeSpan.TicksPerDay));
 
-    private static long Midnight(DateOnly day) => day.DayNumber * TimeSpan.TicksPerDay;
+    private static long MidnightTicks(DateOnly day) => day.DayNumber * TimeSpan.TicksPerDay;
 
-    private static DateTimeOffset Utc(long ticks) => new(ticks, TimeSpan.Zero);
+    private static DateTimeOffset FromUtcTicks(long ticks) => new(ticks, TimeSpan.Zero);
 
-    private bool IsOwn(CalendarDefinition calendar) => calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
+    private bool UsesJobZone(CalendarDefinition calendar) => calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
 
-    private static ZoneClock ZoneOf(string? id) => ZoneClock.Read(id, [])
+    private static ZoneClock GetZoneClock(string? id) => ZoneClock.Resolve(id, [])
         ?? throw new InvalidOperationException($"Time zone '{id}' was not found on this node.");
 }

@@ -44,16 +44,16 @@ public static class DayTime
     public static bool TryParse(string text, out TimeOnly time) =>
         TimeOnly.TryParseExact(text, "H:mm", CultureInfo.InvariantCulture, DateTimeStyles.None, out time);
 
-    public static string Text(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
+    public static string Format(TimeOnly time) => time.ToString("HH:mm", CultureInfo.InvariantCulture);
 
     /// <summary>The latest instant up to and including now at which the zone's clock reached or skipped this time.</summary>
-    public static DateTimeOffset Last(TimeOnly time, string? zone, DateTimeOffset now) => Around(time, zone, now).Last(at => at <= now);
+    public static DateTimeOffset LastOccurrence(TimeOnly time, string? zone, DateTimeOffset now) => OccurrencesAround(time, zone, now).Last(at => at <= now);
 
-    public static DateTimeOffset Next(TimeOnly time, string? zone, DateTimeOffset now) => Around(time, zone, now).First(at => at > now);
+    public static DateTimeOffset NextOccurrence(TimeOnly time, string? zone, DateTimeOffset now) => OccurrencesAround(time, zone, now).First(at => at > now);
 
-    private static IEnumerable<DateTimeOffset> Around(TimeOnly time, string? zone, DateTimeOffset now)
+    private static IEnumerable<DateTimeOffset> OccurrencesAround(TimeOnly time, string? zone, DateTimeOffset now)
     {
-        var clock = ZoneClock.Read(zone, []) ?? ZoneClock.Utc;
-        return Enumerable.Range(-2, 5).Select(day => new DateTimeOffset(clock.FirstTickOf(now.UtcDateTime.Date.AddDays(day).Ticks + time.Ticks), default));
+        var clock = ZoneClock.Resolve(zone, []) ?? ZoneClock.Utc;
+        return Enumerable.Range(-2, 5).Select(day => new DateTimeOffset(clock.ToUtcTicks(now.UtcDateTime.Date.AddDays(day).Ticks + time.Ticks), default));
     }
 }

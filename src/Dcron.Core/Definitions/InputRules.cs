@@ -7,14 +7,14 @@ namespace Dcron.Core.Definitions;
 public static class InputRules
 {
     /// <summary>Lists all problems with the inputs among a run's variables. Null if there are none.</summary>
-    public static string? WhyNot(ImmutableArray<JobInput> inputs, ImmutableSortedDictionary<string, string> variables)
+    public static string? WhyInvalid(ImmutableArray<JobInput> inputs, ImmutableSortedDictionary<string, string> variables)
     {
-        var unknown = variables.Keys.Where(JobInput.IsVariable).Except(inputs.Select(input => input.Variable)).Select(JobInput.NameOf);
+        var unknown = variables.Keys.Where(JobInput.IsVariable).Except(inputs.Select(input => input.Variable)).Select(JobInput.ToInputName);
         List<string> problems =
         [
-            .. unknown.Select(name => $"the job has no input '{name}' ({Remedy(name, [.. inputs.Select(input => input.Name)])})"),
+            .. unknown.Select(name => $"the job has no input '{name}' ({SuggestInput(name, [.. inputs.Select(input => input.Name)])})"),
             .. from input in inputs
-               let wrong = variables.TryGetValue(input.Variable, out var value) ? input.Wrong(value) : input.Default is null ? "has to be given" : null
+               let wrong = variables.TryGetValue(input.Variable, out var value) ? input.WhyInvalid(value) : input.Default is null ? "has to be given" : null
                where wrong is not null
                select $"input '{input.Name}' {wrong}",
         ];
@@ -27,10 +27,10 @@ public static class InputRules
         return work is ShellWork shell ? shell with { Environment = shell.Environment.SetItems(defaults) } : work;
     }
 
-    private static string Remedy(string name, List<string> known)
+    private static string SuggestInput(string name, List<string> known)
     {
         if (known.Count == 0) return "it has none";
 
-        return NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"it has {string.Join(", ", known)}";
+        return NearestWord.Find(name, known) is { } near ? $"did you mean '{near}'?" : $"it has {string.Join(", ", known)}";
     }
 }

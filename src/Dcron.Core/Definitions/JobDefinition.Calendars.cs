@@ -27,40 +27,40 @@ public sealed partial record JobDefinition
     /// <summary>Whether <see cref="JitterPerNode"/> takes effect.</summary>
     public bool HasNodeOffsets => JitterPerNode && Jitter > TimeSpan.Zero && Target.Nodes != 1;
 
-    /// <summary>The calendar exclusions, set by <see cref="Bind"/>. They are not part of the definition, so they are neither compared nor stored.</summary>
+    /// <summary>The calendar exclusions, set by <see cref="BindCalendars"/>. They are not part of the definition, so they are neither compared nor stored.</summary>
     internal Exclusions? Exclusions { get; private init; }
 
     /// <summary>Returns the definition with its calendars resolved, so that its due times respect them.</summary>
-    public JobDefinition Bind(CalendarCatalogue known)
+    public JobDefinition BindCalendars(CalendarCatalogue known)
     {
-        var applied = known.AppliedTo(this);
-        if (Exclusions is null ? applied.IsEmpty : Exclusions.Fit(this, applied)) return this;
+        var applied = known.GetApplicable(this);
+        if (Exclusions is null ? applied.IsEmpty : Exclusions.Matches(this, applied)) return this;
         return this with { Exclusions = applied.IsEmpty ? null : new Exclusions(this, applied) };
     }
 
-    /// <summary>The calendars that apply. Empty until <see cref="Bind"/> is called.</summary>
-    public ImmutableArray<CalendarDefinition> Applied => Exclusions?.Calendars ?? [];
+    /// <summary>The calendars that apply. Empty until <see cref="BindCalendars"/> is called.</summary>
+    public ImmutableArray<CalendarDefinition> AppliedCalendars => Exclusions?.Calendars ?? [];
 
     /// <summary>Why the job's calendars skip a due time, or null if they do not.</summary>
     public string? WhyExcluded(DateTimeOffset due) => ExclusionAt(due).Reason;
 
     /// <summary>Why the job's calendars exclude an instant (null if they do not), and the earliest time at which that can change.</summary>
-    public (string? Reason, DateTimeOffset Until) ExclusionAt(DateTimeOffset instant) => Exclusions?.At(instant) ?? (null, DateTimeOffset.MaxValue);
+    public (string? Reason, DateTimeOffset Until) ExclusionAt(DateTimeOffset instant) => Exclusions?.GetExclusionAt(instant) ?? (null, DateTimeOffset.MaxValue);
 
-    /// <summary>The planned start for a due time, including jitter. Each attempt adds its <see cref="OffsetOf"/>.</summary>
-    public DateTimeOffset StartOf(DateTimeOffset due)
+    /// <summary>The planned start for a due time, including jitter. Each attempt adds its <see cref="GetNodeOffset"/>.</summary>
+    public DateTimeOffset GetPlannedStart(DateTimeOffset due)
     {
         if (HasNodeOffsets) return due;
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
         // Use the upper half of the hash, because the lower half chooses the node.
-        return seconds < 2 ? due : due.AddSeconds((StableHash.Of(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
+        return seconds < 2 ? due : due.AddSeconds((StableHash.Compute(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
     }
 
     /// <summary>A node's delay after the start of a scheduled execution. It is the same for every due time, so each node keeps a regular interval.</summary>
-    public TimeSpan OffsetOf(string node)
+    public TimeSpan GetNodeOffset(string node)
     {
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
-        return HasNodeOffsets && seconds > 1 ? TimeSpan.FromSeconds((long)(StableHash.Of($"{Name} {node}") % (ulong)seconds)) : TimeSpan.Zero;
+        return HasNodeOffsets && seconds > 1 ? TimeSpan.FromSeconds((long)(StableHash.Compute($"{Name} {node}") % (ulong)seconds)) : TimeSpan.Zero;
     }
 }
 

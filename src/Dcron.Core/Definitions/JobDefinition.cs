@@ -39,11 +39,11 @@ public sealed partial record JobDefinition
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
     /// <summary>The target used for node selection, narrowed to the nodes that have the job's crontab line or connector.</summary>
-    public Target Demand
+    public Target EffectiveTarget
     {
         get
         {
-            if (Crontab is { } source) return Target with { Among = source.Nodes };
+            if (Crontab is { } source) return Target with { AllowedNodes = source.Nodes };
 
             return Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
         }
@@ -115,13 +115,13 @@ public sealed partial record JobDefinition
     public DateTimeOffset? NextDue(DateTimeOffset after)
     {
         if (StartsAt is { } starts && after < starts) after = starts.AddTicks(-1);
-        var next = Exclusions is null ? Schedule.Next(after) : Exclusions.Next(Schedule, after);
+        var next = Exclusions is null ? Schedule.Next(after) : Exclusions.NextDue(Schedule, after);
         return next is { } due && ExpiresAt is { } expires && due >= expires ? null : next;
     }
 
     /// <summary>Whether both definitions launch the same work at the same times, so that an edit need not revoke armed attempts.</summary>
     /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
-    public bool LaunchesLike(JobDefinition other) => JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
+    public bool HasSameLaunches(JobDefinition other) => JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
     public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
@@ -224,7 +224,7 @@ public sealed record RetryPolicy(
     public TimeSpan? DelayAfter(AttemptId attempt)
     {
         if (DelayAfter(attempt.Number) is not { } delay || Jitter <= 0) return DelayAfter(attempt.Number);
-        var place = StableHash.Of(attempt.ToString()) / (double)ulong.MaxValue;
+        var place = StableHash.Compute(attempt.ToString()) / (double)ulong.MaxValue;
         var jittered = delay * (1 + Jitter * (2 * place - 1));
         return jittered < MaxDelay ? jittered : MaxDelay;
     }

@@ -12,7 +12,7 @@ public sealed record JobInput(
     /// <summary>Operators may set variables with this prefix because, unlike <c>LD_PRELOAD</c>, they do not alter how other programs behave.</summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
-    internal static readonly TextRule Value = new(1024, "eu", Empty: true);
+    internal static readonly TextRule ValueRule = new(1024, "eu", Empty: true);
 
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string Description { get; init; } = "";
@@ -25,29 +25,29 @@ public sealed record JobInput(
     [JobField(Secrecy.Custom, OnEdit.Keep, FastPath = true)]
     public string? Default { get; init; }
 
-    public string Variable => VariableOf(Name);
+    public string Variable => ToVariableName(Name);
 
-    public static string VariableOf(string name) => VariablePrefix + name.ToUpperInvariant();
+    public static string ToVariableName(string name) => VariablePrefix + name.ToUpperInvariant();
 
     public static bool IsVariable(string variable) => variable.StartsWith(VariablePrefix, StringComparison.Ordinal);
 
-    public static string NameOf(string variable) => variable[VariablePrefix.Length..].ToLowerInvariant();
+    public static string ToInputName(string variable) => variable[VariablePrefix.Length..].ToLowerInvariant();
 
-    internal static string? WrongName(string name) =>
+    internal static string? WhyInvalidName(string name) =>
         name is { Length: <= 64 } and [>= 'a' and <= 'z', ..] && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_')
             ? null
             : "is not a valid input name: expected 1 to 64 lower-case letters, digits or '_', starting with a letter";
 
     /// <summary>Why a value is invalid, or null. The message never quotes the value, which may be a password.</summary>
-    public string? Wrong(string value) => Value.Wrong(value) ?? Kind switch
+    public string? WhyInvalid(string value) => ValueRule.Validate(value) ?? Kind switch
     {
         // The executor would resolve the reference, exposing the secret to users who may only run the job.
-        _ when value.Contains(SecretReferences.Opening, StringComparison.Ordinal) => "must not name a secret",
+        _ when value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) => "must not name a secret",
         InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
         InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
         InputKind.Date when !DateOnly.TryParseExact(value, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _) =>
             "must be a date, such as 2027-01-31",
-        InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Some(Choices)}",
+        InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Summarize(Choices)}",
         InputKind.Text or InputKind.Secret when value.Length == 0 && Default is not "" => "must not be empty",
         _ => null,
     };

@@ -17,9 +17,9 @@ public readonly record struct JobLabel(string Name, string Value)
     }
 
     /// <summary>Why the text is not a valid label value, or null if it is.</summary>
-    public static string? WrongValue(string value) => ValueRule.Wrong(value);
+    public static string? WhyInvalidValue(string value) => ValueRule.Validate(value);
 
-    public bool IsOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;
+    public bool IsSetOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;
 
     public override string ToString() => $"{Name}={Value}";
 }

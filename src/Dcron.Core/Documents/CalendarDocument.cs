@@ -27,8 +27,8 @@ public static class CalendarDocument
         writer.WriteString("name", calendar.Name.Value);
         if (calendar.Description.Length > 0) writer.WriteString("description", calendar.Description);
         if (calendar.TimeZone is { } zone) writer.WriteString("timezone", zone);
-        Array(writer, "dates", [.. calendar.Yearly.Select(y => y.ToString()), .. calendar.Dates.Select(CalendarDocumentReader.Format)]);
-        Array(writer, "weekly", [.. Words(calendar.Weekly)]);
+        WriteArray(writer, "dates", [.. calendar.Yearly.Select(y => y.ToString()), .. calendar.Dates.Select(CalendarDocumentReader.FormatDate)]);
+        WriteArray(writer, "weekly", [.. FormatWeekdays(calendar.Weekly)]);
         WriteWindows(writer, calendar);
         if (calendar.Blackout is not { } blackout) return;
         writer.WriteBoolean("blackout", true);
@@ -41,7 +41,7 @@ public static class CalendarDocument
     }
 
     /// <summary>The weekday names as used in documents, Monday first.</summary>
-    public static IEnumerable<string> Words(IEnumerable<DayOfWeek> days) => days.OrderBy(day => ((int)day + 6) % 7).Select(CalendarDocumentReader.Weekdays.Of);
+    public static IEnumerable<string> FormatWeekdays(IEnumerable<DayOfWeek> days) => days.OrderBy(day => ((int)day + 6) % 7).Select(CalendarDocumentReader.Weekdays.Format);
 
     /// <summary>The whole document, on one line.</summary>
     public static string ToJson(CalendarDefinition calendar)
@@ -73,7 +73,7 @@ public static class CalendarDocument
         writer.WriteEndArray();
     }
 
-    private static void Array(Utf8JsonWriter writer, string name, IReadOnlyList<string> texts)
+    private static void WriteArray(Utf8JsonWriter writer, string name, IReadOnlyList<string> texts)
     {
         if (texts.Count == 0) return;
         writer.WriteStartArray(name);

@@ -16,21 +16,21 @@ internal static class CalendarDocumentReader
     private const string Example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
     private const string DateFormat = "yyyy-MM-dd";
 
-    private static readonly TextRule Description = new(4096, Lines: true, Empty: true);
-    private static readonly TextRule ZoneText = new(128, "Europe/Berlin");
-    private static readonly TextRule DateText = new(32, "2026-12-25");
-    private static readonly TextRule DayText = new(16, "sat");
-    private static readonly TextRule StartText = new(1024, "0 22 * * FRI");
-    private static readonly TextRule LabelValue = new(1024, "billing", Empty: true);
+    private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
+    private static readonly TextRule DateRule = new(32, "2026-12-25");
+    private static readonly TextRule DayRule = new(16, "sat");
+    private static readonly TextRule StartRule = new(1024, "0 22 * * FRI");
+    private static readonly TextRule LabelValueRule = new(1024, "billing", Empty: true);
 
-    public static string Format(DateOnly day) => day.ToString(DateFormat, CultureInfo.InvariantCulture);
+    public static string FormatDate(DateOnly day) => day.ToString(DateFormat, CultureInfo.InvariantCulture);
 
     public static CalendarDefinition? Read(JsonElement root, CalendarId? nameFromUrl, JobDocumentProblems problems)
     {
         if (JobDocumentObject.Open(root, "", problems, Example) is not { } document) return null;
 
         var name = ReadName(document, nameFromUrl);
-        var description = document.Text("description", Description) ?? "";
+        var description = document.ReadString("description", DescriptionRule) ?? "";
         var zone = ReadZone(document);
         var (dates, yearly) = ReadDates(document);
         var definition = new CalendarDefinition
@@ -44,7 +44,7 @@ internal static class CalendarDocumentReader
             Windows = ReadWindows(document, name, zone),
             Blackout = ReadBlackout(document),
         };
-        document.Close(ServerOwned);
+        document.ReportUnknownMembers(HintForReadOnlyField);
         return name is null ? null : definition;
     }
 
@@ -52,24 +52,24 @@ internal static class CalendarDocumentReader
     {
         if (!document.Has("name"))
         {
-            if (nameFromUrl is null) document.Wrong("name", "is missing", "holidays");
+            if (nameFromUrl is null) document.AddProblem("name", "is missing", "holidays");
             return nameFromUrl;
         }
 
-        if (document.Text("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
-        if (!CalendarId.TryOf(text, out var name)) document.Wrong("name", $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}", "holidays");
+        if (document.ReadString("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
+        if (!CalendarId.TryOf(text, out var name)) document.AddProblem("name", $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}", "holidays");
         else if (nameFromUrl is { } url && url != name)
-            document.Wrong("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
+            document.AddProblem("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
         else return name;
         return null;
     }
 
     private static string? ReadZone(JobDocumentObject from)
     {
-        if (from.Text("timezone", ZoneText) is not { } zone) return null;
+        if (from.ReadString("timezone", ZoneRule) is not { } zone) return null;
         var wrong = new List<Problem>();
-        if (ZoneClock.Read(zone, wrong) is not null) return zone.Trim();
-        foreach (var problem in wrong) from.Wrong("timezone", problem.Message, problem.Example);
+        if (ZoneClock.Resolve(zone, wrong) is not null) return zone.Trim();
+        foreach (var problem in wrong) from.AddProblem("timezone", problem.Message, problem.Example);
         return null;
     }
 
@@ -77,13 +77,13 @@ internal static class CalendarDocumentReader
     {
         var dates = ImmutableSortedSet.CreateBuilder<DateOnly>();
         var yearly = ImmutableSortedSet.CreateBuilder<YearlyDate>();
-        var texts = document.Texts("dates", CalendarDefinition.MaxDates, DateText, """["2026-12-25", "01-01"]""") ?? [];
+        var texts = document.ReadStrings("dates", CalendarDefinition.MaxDates, DateRule, """["2026-12-25", "01-01"]""") ?? [];
         foreach (var text in texts)
         {
             if (DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)) dates.Add(date);
             // 2000 is a leap year, so 29 February is accepted.
             else if (DateOnly.TryParseExact("2000-" + text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)) yearly.Add(new YearlyDate(day.Month, day.Day));
-            else document.Wrong("dates", $"contains '{TextRule.Shown(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
+            else document.AddProblem("dates", $"contains '{TextRule.ToPrintable(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
                 "2026-12-25");
         }
 
@@ -93,12 +93,12 @@ internal static class CalendarDocumentReader
     private static ImmutableSortedSet<DayOfWeek> ReadWeekly(JobDocumentObject document)
     {
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
-        foreach (var text in document.Texts("weekly", 7, DayText, """["sat", "sun"]""") ?? [])
+        foreach (var text in document.ReadStrings("weekly", 7, DayRule, """["sat", "sun"]""") ?? [])
         {
-            if (Weekdays.Value(text) is not { } day)
-                document.Wrong("weekly", $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.Shown(text)}'",
+            if (Weekdays.Parse(text) is not { } day)
+                document.AddProblem("weekly", $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.ToPrintable(text)}'",
                     "sat");
-            else if (!days.Add(day)) document.Wrong("weekly", $"lists {text} twice; remove one");
+            else if (!days.Add(day)) document.AddProblem("weekly", $"lists {text} twice; remove one");
         }
 
         return days.ToImmutable();
@@ -108,49 +108,49 @@ internal static class CalendarDocumentReader
     {
         var windows = ImmutableArray.CreateBuilder<CalendarWindow>();
         // 'H' in a window's start is derived from the calendar's name, as it is from the job's name in a job's schedule.
-        var spread = JobId.Of(name?.Value ?? "calendar");
-        foreach (var item in document.Children("windows", CalendarDefinition.MaxWindows, """[{"start": "0 22 * * FRI", "duration": "8h"}]"""))
-            if (ReadWindow(item, spread, zone) is { } window) windows.Add(window);
+        var hashSeed = JobId.Of(name?.Value ?? "calendar");
+        foreach (var item in document.ReadObjects("windows", CalendarDefinition.MaxWindows, """[{"start": "0 22 * * FRI", "duration": "8h"}]"""))
+            if (ReadWindow(item, hashSeed, zone) is { } window) windows.Add(window);
         return windows.ToImmutable();
     }
 
-    private static CalendarWindow? ReadWindow(JobDocumentObject item, JobId spread, string? zone)
+    private static CalendarWindow? ReadWindow(JobDocumentObject item, JobId hashSeed, string? zone)
     {
         foreach (var member in (ReadOnlySpan<string>)["start", "duration"])
-            if (!item.Has(member)) item.Wrong(member, "is missing", member == "start" ? StartText.Example : "8h");
+            if (!item.Has(member)) item.AddProblem(member, "is missing", member == "start" ? StartRule.Example : "8h");
 
         var own = ReadZone(item);
-        var duration = item.Duration("duration", TimeSpan.FromSeconds(1), CalendarDefinition.LongestWindow, "8h");
-        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0) item.Wrong("duration", "must be a whole number of seconds", "8h");
-        var start = item.Text("start", StartText) is { } text ? ReadStart(item, text, own ?? zone, spread) : null;
-        item.Close();
+        var duration = item.ReadDuration("duration", TimeSpan.FromSeconds(1), CalendarDefinition.MaxWindowDuration, "8h");
+        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0) item.AddProblem("duration", "must be a whole number of seconds", "8h");
+        var start = item.ReadString("start", StartRule) is { } text ? ReadStart(item, text, own ?? zone, hashSeed) : null;
+        item.ReportUnknownMembers();
         return start is null || duration is null ? null : new CalendarWindow(start, duration.Value);
     }
 
-    private static Schedule? ReadStart(JobDocumentObject item, string text, string? zone, JobId spread)
+    private static Schedule? ReadStart(JobDocumentObject item, string text, string? zone, JobId hashSeed)
     {
-        if (ScheduleParser.TryParse(text, zone, spread, out var start, out var wrong))
+        if (ScheduleParser.TryParse(text, zone, hashSeed, out var start, out var wrong))
         {
             if (start is not (ManualSchedule or ClusterStartSchedule)) return start;
-            item.Wrong("start", $"{start.Text} is not a time-based schedule, so no window would ever start", StartText.Example);
+            item.AddProblem("start", $"{start.Text} is not a time-based schedule, so no window would ever start", StartRule.Example);
         }
 
-        foreach (var problem in wrong) item.Wrong("start", problem.Message, problem.Example);
+        foreach (var problem in wrong) item.AddProblem("start", problem.Message, problem.Example);
         return null;
     }
 
     private static Blackout? ReadBlackout(JobDocumentObject document)
     {
-        var blackout = document.Flag("blackout") ?? false;
-        if (document.Child("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to) return blackout ? Blackout.OfAll : null;
-        var labels = to.Map("labels", 20, LabelValue, """{"team": "billing"}""", name => new TextRule(128).Wrong(name));
-        if (labels is null or { Count: 0 }) to.Wrong("labels", "is missing; a blackout without appliesTo applies to every job", """{"team": "billing"}""");
-        to.Close();
-        if (!blackout) document.Wrong("appliesTo", "requires blackout: true; other calendars apply to the jobs that reference them");
+        var blackout = document.ReadBoolean("blackout") ?? false;
+        if (document.ReadObject("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to) return blackout ? Blackout.AllJobs : null;
+        var labels = to.ReadMap("labels", 20, LabelValueRule, """{"team": "billing"}""", name => new TextRule(128).Validate(name));
+        if (labels is null or { Count: 0 }) to.AddProblem("labels", "is missing; a blackout without appliesTo applies to every job", """{"team": "billing"}""");
+        to.ReportUnknownMembers();
+        if (!blackout) document.AddProblem("appliesTo", "requires blackout: true; other calendars apply to the jobs that reference them");
         return new Blackout(labels ?? ImmutableSortedDictionary<string, string>.Empty);
     }
 
-    private static string? ServerOwned(string name) => name switch
+    private static string? HintForReadOnlyField(string name) => name switch
     {
         "version" or "jobs" or "change" or "unreached" => "it is read-only and set by the server, so omit it",
         _ => null,

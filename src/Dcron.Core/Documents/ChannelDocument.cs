@@ -9,10 +9,10 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes managed channels as JSON. Only the shape is validated here, and problems never quote a value.</summary>
 public static class ChannelDocument
 {
-    private const string Smtp = "smtp.";
+    private const string SmtpPrefix = "smtp.";
     private const int MaxItems = 100;
 
-    private static readonly TextRule Line = new(ChannelRules.MaxBytes, Empty: true), Lines = Line with { Lines = true };
+    private static readonly TextRule SingleLineRule = new(ChannelRules.MaxBytes, Empty: true), MultilineRule = SingleLineRule with { Lines = true };
 
     /// <summary>The values by <see cref="ChannelField.Name"/>. An empty string or array gives an empty value.</summary>
     public static ImmutableSortedDictionary<string, string> Read(JsonElement json, out IReadOnlyList<Problem> problems)
@@ -20,11 +20,11 @@ public static class ChannelDocument
         var (found, values) = (new JobDocumentProblems(), ChannelField.NoValues);
         if (JobDocumentObject.Open(json, "", found, """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""") is { } root)
         {
-            var smtp = root.Child("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
+            var smtp = root.ReadObject("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
             foreach (var field in ChannelField.All)
-                if ((IsSmtp(field) ? smtp : root) is { } parent && ValueOf(parent, field) is { } value) values = values.Add(field.Name, value);
-            smtp?.Close();
-            root.Close();
+                if ((IsSmtp(field) ? smtp : root) is { } parent && ReadValue(parent, field) is { } value) values = values.Add(field.Name, value);
+            smtp?.ReportUnknownMembers();
+            root.ReportUnknownMembers();
         }
 
         problems = found.ToList();
@@ -52,33 +52,33 @@ public static class ChannelDocument
         return JsonElement.Parse(buffer.WrittenSpan);
     }
 
-    private static bool IsSmtp(ChannelField field) => field.Name.StartsWith(Smtp, StringComparison.Ordinal);
+    private static bool IsSmtp(ChannelField field) => field.Name.StartsWith(SmtpPrefix, StringComparison.Ordinal);
 
-    private static string MemberOf(ChannelField field) => IsSmtp(field) ? field.Name[Smtp.Length..] : field.Name;
+    private static string GetMemberName(ChannelField field) => IsSmtp(field) ? field.Name[SmtpPrefix.Length..] : field.Name;
 
-    private static string? ValueOf(JobDocumentObject parent, ChannelField field)
+    private static string? ReadValue(JobDocumentObject parent, ChannelField field)
     {
-        var name = MemberOf(field);
+        var name = GetMemberName(field);
         return field.Kind switch
         {
-            ChannelFieldKind.Flag => parent.Flag(name) is { } flag ? flag ? "on" : "off" : null,
-            ChannelFieldKind.Number => parent.Whole(name, 0, int.MaxValue, 60)?.ToString(CultureInfo.InvariantCulture),
-            ChannelFieldKind.List when parent.Take(name) is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0 => "",
-            ChannelFieldKind.List => parent.Texts(name, MaxItems, Line, """["a", "b"]""") is { } items
-                ? string.Join('\n', items.SelectMany(item => ChannelField.Items(item)))
+            ChannelFieldKind.Flag => parent.ReadBoolean(name) is { } flag ? flag ? "on" : "off" : null,
+            ChannelFieldKind.Number => parent.ReadInteger(name, 0, int.MaxValue, 60)?.ToString(CultureInfo.InvariantCulture),
+            ChannelFieldKind.List when parent.ReadRaw(name) is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0 => "",
+            ChannelFieldKind.List => parent.ReadStrings(name, MaxItems, SingleLineRule, """["a", "b"]""") is { } items
+                ? string.Join('\n', items.SelectMany(item => ChannelField.SplitItems(item)))
                 : null,
-            _ => parent.Text(name, field.Kind == ChannelFieldKind.Text ? Line : Lines),
+            _ => parent.ReadString(name, field.Kind == ChannelFieldKind.Text ? SingleLineRule : MultilineRule),
         };
     }
 
     private static void Write(Utf8JsonWriter json, ChannelField field, string value)
     {
-        json.WritePropertyName(MemberOf(field));
+        json.WritePropertyName(GetMemberName(field));
         switch (field.Kind)
         {
             case ChannelFieldKind.List:
                 json.WriteStartArray();
-                foreach (var item in ChannelField.Items(value)) json.WriteStringValue(item);
+                foreach (var item in ChannelField.SplitItems(value)) json.WriteStringValue(item);
                 json.WriteEndArray();
                 break;
             case ChannelFieldKind.Flag or ChannelFieldKind.Number when value.Length == 0: json.WriteNullValue(); break;

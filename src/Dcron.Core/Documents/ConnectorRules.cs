@@ -8,7 +8,7 @@ namespace Dcron.Core.Documents;
 /// <summary>Validates connector work without contacting a server. Job documents and Dkron jobs share these rules.</summary>
 public static class ConnectorRules
 {
-    public const string Missing = "is missing";
+    public const string MissingMessage = "is missing";
 
     private static readonly string[] NatsLogins = ["user", "token", "credentials", "nkeySeed"];
 
@@ -31,33 +31,33 @@ public static class ConnectorRules
         var kind = ConnectorKind.Find(work.Connector)!;
         foreach (var field in kind.Fields)
         {
-            var wrong = work.Fields.TryGetValue(field.Name, out var value) ? Wrong(work, kind, field, value) : field.Example is null ? null : Missing;
+            var wrong = work.Fields.TryGetValue(field.Name, out var value) ? WhyInvalidField(work, kind, field, value) : field.Example is null ? null : MissingMessage;
             if (wrong is not null) yield return new Problem(field.Name, wrong, field.Example);
         }
 
         foreach (var (name, value) in work.Headers())
-            if (WrongHeader(work, name, value) is { } wrong) yield return new Problem(ConnectorWork.Header + name, wrong);
+            if (WhyInvalidHeader(work, name, value) is { } wrong) yield return new Problem(ConnectorWork.Header + name, wrong);
 
         var (skips, trusts) = (work.Flag("tls.skipVerify"), work.Text("tls.caFile") is not null);
         if (skips && trusts) yield return new Problem("tls.caFile", "is not used when skipVerify is true; keep one of them");
-        if ((skips || trusts) && work.Text("url") is { } url && ServerUrls.Wrong(url, kind) is null && !ServerUrls.HasTls(work.Servers()[0]))
+        if ((skips || trusts) && work.Text("url") is { } url && ServerUrls.WhyInvalid(url, kind) is null && !ServerUrls.HasTls(work.Servers()[0]))
             yield return new Problem("tls", $"is only used with a url such as {kind.Schemes[1]}://; leave it out");
     }
 
-    public static string? WrongHeader(ConnectorWork work, string name, string value)
+    public static string? WhyInvalidHeader(ConnectorWork work, string name, string value)
     {
-        if (name.Length is 0 or > 128 || !name.All(IsOfName)) return "is not the name of a header, which has letters, digits, '.', '_' and '-'";
+        if (name.Length is 0 or > 128 || !name.All(IsNameCharacter)) return "is not the name of a header, which has letters, digits, '.', '_' and '-'";
         if (work.Connector == ConnectorKind.Grpc && IsSetByGrpc(name)) return "is a header that the node sets itself; leave it out";
         return value.All(c => c is >= ' ' and <= '~') ? null : "must be one line of ASCII";
     }
 
-    private static string? Wrong(ConnectorWork work, ConnectorKind kind, ConnectorField field, string value) => field.Name switch
+    private static string? WhyInvalidField(ConnectorWork work, ConnectorKind kind, ConnectorField field, string value) => field.Name switch
     {
         _ when !field.Words.IsEmpty && !field.Words.Contains(value) => $"must be one of {string.Join(", ", field.Words)}",
-        "url" => ServerUrls.Wrong(value, kind),
+        "url" => ServerUrls.WhyInvalid(value, kind),
         "subject" when value.Any(char.IsWhiteSpace) || value.Split('.').Any(word => word is "" or "*" or ">") =>
             "must be words with dots between them, without white space or wildcards",
-        "topic" when !value.All(IsOfName) => "must have only letters, digits, '.', '_' and '-'",
+        "topic" when !value.All(IsNameCharacter) => "must have only letters, digits, '.', '_' and '-'",
         "password" or "mechanism" when work.Text("user") is null => "is only used with a user; name one",
         "user" when kind.Name == ConnectorKind.Kafka && work.Text("password") is null => "needs a password",
         "token" or "credentials" or "nkeySeed" when NatsLogins.First(login => work.Text(login) is not null) is var first && first != field.Name =>
@@ -68,7 +68,7 @@ public static class ConnectorRules
             "must name a queue; it can be empty only with an exchange and without declareQueue",
         "durable" or "autoDelete" or "exclusive" when !work.Flag("declareQueue") => "is only used with declareQueue: true",
         // A masked body, or one with secrets, is fully known only on the node that sends it.
-        "body" when value == SecretNames.Mask || value.Contains(SecretReferences.Opening, StringComparison.Ordinal) => null,
+        "body" when value == SecretNames.Mask || value.Contains(SecretReferences.Prefix, StringComparison.Ordinal) => null,
         "body" when kind.Name == ConnectorKind.Grpc => WrongJson(value),
         "body" when work.Flag("base64") && !ConnectorWork.IsBase64(value) => "is not base64",
         _ => null,
@@ -87,5 +87,5 @@ public static class ConnectorRules
         }
     }
 
-    private static bool IsOfName(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-';
+    private static bool IsNameCharacter(char c) => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-';
 }

@@ -6,29 +6,29 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and replaces the minute of a single-minute schedule, such as <c>30 2 * * *</c> or <c>@daily</c>, without changing its frequency.</summary>
 internal static class CronMinute
 {
-    public const string None = "its schedule does not specify a single minute of the hour";
+    public const string NoSingleMinuteReason = "its schedule does not specify a single minute of the hour";
 
     // Counted from the end, because a seconds field may come first.
-    private static readonly Index Place = ^5;
+    private static readonly Index MinuteField = ^5;
 
     /// <summary>The schedule's minute as a number or <c>H</c>. Null if it has no single minute.</summary>
-    public static string? Of(Schedule schedule) => Parts(schedule).Select(MinuteOf).Distinct().ToList() is [var one] && IsOne(one) ? one : null;
+    public static string? FromSchedule(Schedule schedule) => Parts(schedule).Select(GetMinuteField).Distinct().ToList() is [var one] && IsSingleMinute(one) ? one : null;
 
-    public static bool IsOne(string text) => text == "H" || Number(text) is not null;
+    public static bool IsSingleMinute(string text) => text == "H" || ParseNumber(text) is not null;
 
-    public static int? Number(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
+    public static int? ParseNumber(string? text) => int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var n) && n < 60 ? n : null;
 
-    /// <summary>The schedule's text with only the minute replaced. <see cref="Of"/> must return a minute for the schedule.</summary>
-    public static string With(Schedule schedule, string minute)
+    /// <summary>The schedule's text with only the minute replaced. <see cref="FromSchedule"/> must return a minute for the schedule.</summary>
+    public static string ReplaceMinute(Schedule schedule, string minute)
     {
-        if (Of(schedule) == minute) return schedule.Text;
+        if (FromSchedule(schedule) == minute) return schedule.Text;
 
         var parts = new List<string>();
         foreach (var cron in Parts(schedule).Cast<CronSchedule>())
         {
             var text = cron.Text.StartsWith('@') ? cron.Expression : cron.Text;
             var fields = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
-            fields[Place] = minute;
+            fields[MinuteField] = minute;
             parts.Add(string.Join(' ', fields));
         }
 
@@ -36,9 +36,9 @@ internal static class CronMinute
     }
 
     // H(0-7) resolves to a number but is excluded, because another minute could be outside its range.
-    private static string MinuteOf(Schedule part) =>
-        part is CronSchedule cron && (cron.Text.StartsWith('@') || !HashRanges.AreIn(CronFields.Split(cron.Text)[Place]))
-            ? cron.Expression.Split(' ')[Place]
+    private static string GetMinuteField(Schedule part) =>
+        part is CronSchedule cron && (cron.Text.StartsWith('@') || !HashRanges.OccurIn(CronFields.Split(cron.Text)[MinuteField]))
+            ? cron.Expression.Split(' ')[MinuteField]
             : "";
 
     private static IEnumerable<Schedule> Parts(Schedule schedule) => schedule is UnionSchedule union ? union.Parts : [schedule];

@@ -45,7 +45,7 @@ public static class JobDocument
     {
         writer.WriteStartObject("paused");
         // Earlier releases stored reasons that an import refuses.
-        var reason = JobDocumentReader.PauseText.Wrong(pause.Reason) is null ? pause.Reason : OperatorNote.Clean(pause.Reason, OperatorNote.LongestReason);
+        var reason = JobDocumentReader.PauseTextRule.Validate(pause.Reason) is null ? pause.Reason : OperatorNote.Sanitize(pause.Reason, OperatorNote.MaxReasonLength);
         if (reason.Length > 0) writer.WriteString("reason", reason);
         if (pause.By.Length > 0) writer.WriteString("by", pause.By);
         if (pause.Until is { } until) writer.WriteString("until", Instants.ExactText(until));

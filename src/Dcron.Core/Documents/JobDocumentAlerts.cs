@@ -8,27 +8,27 @@ internal static class JobDocumentAlerts
 {
     public const int MaxFailures = 1000;
 
-    private static readonly TextRule RunbookText = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
+    private static readonly TextRule RunbookRule = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
 
     public static string ReadRunbook(JobDocumentObject document)
     {
-        if (document.Text("runbook", RunbookText) is not { Length: > 0 } text) return "";
-        if (WrongRunbook(text) is not { } wrong) return text;
+        if (document.ReadString("runbook", RunbookRule) is not { Length: > 0 } text) return "";
+        if (WhyInvalidRunbook(text) is not { } wrong) return text;
 
-        document.Wrong("runbook", wrong, RunbookText.Example);
+        document.AddProblem("runbook", wrong, RunbookRule.Example);
         return "";
     }
 
     public static AlertOptions Read(JobDocumentObject document)
     {
-        if (document.Child("alerts", """{"afterFailures": 3, "keepFiringFor": "10m"}""") is not { } alerts) return AlertOptions.None;
+        if (document.ReadObject("alerts", """{"afterFailures": 3, "keepFiringFor": "10m"}""") is not { } alerts) return AlertOptions.None;
 
         var read = new AlertOptions
         {
-            AfterFailures = alerts.Whole("afterFailures", 1, MaxFailures, 3),
-            KeepFiringFor = alerts.Duration("keepFiringFor", TimeSpan.Zero, JobDocumentFields.Day, "10m"),
+            AfterFailures = alerts.ReadInteger("afterFailures", 1, MaxFailures, 3),
+            KeepFiringFor = alerts.ReadDuration("keepFiringFor", TimeSpan.Zero, JobDocumentFields.Day, "10m"),
         };
-        alerts.Close();
+        alerts.ReportUnknownMembers();
         return read;
     }
 
@@ -36,7 +36,7 @@ internal static class JobDocumentAlerts
     {
         if (job.PauseAfterFailures == 0 || job.Alerts.AfterFailures is not { } threshold || threshold <= job.PauseAfterFailures) return;
 
-        document.Wrong("pauseAfterFailures",
+        document.AddProblem("pauseAfterFailures",
             $"is less than alerts.afterFailures ({threshold}), so the job would pause without an alert; raise it, or lower alerts.afterFailures");
     }
 
@@ -51,7 +51,7 @@ internal static class JobDocumentAlerts
     }
 
     // The text becomes a link in pages and notifications, so it must be valid as written. Uri alone would trim and escape it.
-    private static string? WrongRunbook(string text)
+    private static string? WhyInvalidRunbook(string text)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", Host.Length: > 0 }
             || !text.StartsWith($"{url.Scheme}://", StringComparison.OrdinalIgnoreCase)) return "must be an absolute http or https URL";

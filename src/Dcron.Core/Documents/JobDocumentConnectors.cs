@@ -6,23 +6,23 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes connector work, by the fields that its <see cref="ConnectorKind"/> lists.</summary>
 internal static class JobDocumentConnectors
 {
-    private static readonly TextRule HeaderValue = new(8192, "eu", Empty: true);
-    private static readonly TextRule CaFile = new(4096, "/etc/ssl/ours.pem");
+    private static readonly TextRule HeaderValueRule = new(8192, "eu", Empty: true);
+    private static readonly TextRule CaFileRule = new(4096, "/etc/ssl/ours.pem");
 
     public static ConnectorWork Read(JobDocumentObject document, ConnectorKind kind)
     {
         var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) => before.With(field.Name, Read(document, field)));
-        if (document.Map("headers", 100, HeaderValue, """{"region": "eu"}""", _ => null) is { } headers)
+        if (document.ReadMap("headers", 100, HeaderValueRule, """{"region": "eu"}""", _ => null) is { } headers)
             work = headers.Aggregate(work, (before, header) => before.With(ConnectorWork.Header + header.Key, header.Value));
-        if (document.Child("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is { } tls)
+        if (document.ReadObject("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is { } tls)
         {
-            work = work.With("tls.skipVerify", tls.Flag("skipVerify") == true ? "true" : null).With("tls.caFile", tls.Text("caFile", CaFile));
-            tls.Close();
+            work = work.With("tls.skipVerify", tls.ReadBoolean("skipVerify") == true ? "true" : null).With("tls.caFile", tls.ReadString("caFile", CaFileRule));
+            tls.ReportUnknownMembers();
         }
 
         // A field that is present but unreadable has already been reported, so do not also report it as missing.
-        foreach (var problem in ConnectorRules.Check(work).Where(problem => problem.Message != ConnectorRules.Missing || !document.Has(problem.Field)))
-            document.Wrong(problem.Field, problem.Message, problem.Example);
+        foreach (var problem in ConnectorRules.Check(work).Where(problem => problem.Message != ConnectorRules.MissingMessage || !document.Has(problem.Field)))
+            document.AddProblem(problem.Field, problem.Message, problem.Example);
         return work;
     }
 
@@ -53,9 +53,9 @@ internal static class JobDocumentConnectors
 
     private static string? Read(JobDocumentObject document, ConnectorField field) => field.Type switch
     {
-        FieldType.Flag => document.Flag(field.Name)?.ToString().ToLowerInvariant(),
-        FieldType.Whole => document.Whole(field.Name, 0, field.Most, 0)?.ToString(),
-        _ => document.Text(
+        FieldType.Flag => document.ReadBoolean(field.Name)?.ToString().ToLowerInvariant(),
+        FieldType.Whole => document.ReadInteger(field.Name, 0, field.Most, 0)?.ToString(),
+        _ => document.ReadString(
             field.Name, new TextRule(field.Most, field.Example ?? field.Default, Lines: field.Content, Empty: field.Content || field.Empty)),
     };
 }

@@ -8,24 +8,24 @@ internal static class JobDocumentCrontab
 {
     private const int MaxNodes = 100_000;
 
-    private static readonly TextRule Path = new(4096, "/etc/cron.d/backup");
-    private static readonly TextRule Word = new(256);
+    private static readonly TextRule PathRule = new(4096, "/etc/cron.d/backup");
+    private static readonly TextRule WordRule = new(256);
 
     public static CrontabSource? Read(JobDocumentObject document)
     {
-        if (document.Child("crontab", """{"file": "/etc/cron.d/backup", "line": 3}""") is not { } crontab) return null;
+        if (document.ReadObject("crontab", """{"file": "/etc/cron.d/backup", "line": 3}""") is not { } crontab) return null;
         var source = new CrontabSource
         {
-            File = crontab.Text("file", Path) ?? "",
-            Line = crontab.Whole("line", 1, int.MaxValue, 3) ?? 1,
-            Nodes = crontab.Texts("nodes", MaxNodes, Word, """["web1"]""") ?? [],
-            IsLocal = crontab.Flag("once") != true,
-            Key = crontab.Text("key", Word) ?? "",
-            Digest = crontab.Text("digest", Word) ?? "",
+            File = crontab.ReadString("file", PathRule) ?? "",
+            Line = crontab.ReadInteger("line", 1, int.MaxValue, 3) ?? 1,
+            Nodes = crontab.ReadStrings("nodes", MaxNodes, WordRule, """["web1"]""") ?? [],
+            IsLocal = crontab.ReadBoolean("once") != true,
+            Key = crontab.ReadString("key", WordRule) ?? "",
+            Digest = crontab.ReadString("digest", WordRule) ?? "",
         };
-        crontab.Close();
+        crontab.ReportUnknownMembers();
         if (source is { File: "" } or { Key: "" } or { Digest: "" } or { Nodes.IsEmpty: true })
-            document.Wrong("crontab", "is set only by the node that watches a crontab; remove it");
+            document.AddProblem("crontab", "is set only by the node that watches a crontab; remove it");
         return source;
     }
 
@@ -35,7 +35,7 @@ internal static class JobDocumentCrontab
         writer.WriteStartObject("crontab");
         writer.WriteString("file", source.File);
         writer.WriteNumber("line", source.Line);
-        JobDocumentWriter.Texts(writer, "nodes", source.Nodes);
+        JobDocumentWriter.WriteTexts(writer, "nodes", source.Nodes);
         if (!source.IsLocal) writer.WriteBoolean("once", true);
         writer.WriteString("key", source.Key);
         writer.WriteString("digest", source.Digest);

@@ -17,7 +17,7 @@ internal static class JobDocumentExitCodes
     {
         var (success, noRetry) = (ReadList(work, Success, least: 0), ReadList(work, NoRetry, least: 1));
         if (noRetry.Intersect(success).ToList() is { Count: > 0 } both)
-            work.Wrong(NoRetry, $"shares {string.Join(", ", both)} with {Success}; an exit code is either a success or a failure, so remove it from one list");
+            work.AddProblem(NoRetry, $"shares {string.Join(", ", both)} with {Success}; an exit code is either a success or a failure, so remove it from one list");
         return (success, noRetry);
     }
 
@@ -29,8 +29,8 @@ internal static class JobDocumentExitCodes
 
     private static ImmutableArray<int> ReadList(JobDocumentObject work, string name, int least)
     {
-        var codes = work.Wholes(name, MaxItems, least, MaxCode, example: 2) ?? [];
-        if (codes.GroupBy(code => code).FirstOrDefault(same => same.Count() > 1) is { } repeated) work.Wrong(name, $"lists {repeated.Key} twice; remove one");
+        var codes = work.ReadIntegers(name, MaxItems, least, MaxCode, example: 2) ?? [];
+        if (codes.GroupBy(code => code).FirstOrDefault(same => same.Count() > 1) is { } repeated) work.AddProblem(name, $"lists {repeated.Key} twice; remove one");
         return codes;
     }
 

@@ -7,22 +7,22 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes the <c>expect</c> member, which is the job's SLA.</summary>
 internal static class JobDocumentExpect
 {
-    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(30);
+    private static readonly TimeSpan MinDuration = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan MaxDuration = TimeSpan.FromDays(30);
 
     public static Expectations Read(JobDocumentObject document)
     {
-        if (document.Child("expect", """{"doneBy": "06:00", "runsAtMost": "usual"}""") is not { } expect) return Expectations.None;
+        if (document.ReadObject("expect", """{"doneBy": "06:00", "runsAtMost": "usual"}""") is not { } expect) return Expectations.None;
         var read = new Expectations
         {
             DoneBy = ReadDoneBy(expect),
             TimeZone = ReadZone(expect),
-            StartsWithin = expect.Duration("startsWithin", Shortest, Longest, "5m"),
+            StartsWithin = expect.ReadDuration("startsWithin", MinDuration, MaxDuration, "5m"),
             RunsAtMost = ReadLength(expect, "runsAtMost", "30m"),
             RunsAtLeast = ReadLength(expect, "runsAtLeast", "10s"),
         };
-        expect.Close();
-        if (read.RunsAtLeast?.Fixed > read.RunsAtMost?.Fixed) expect.Wrong("runsAtLeast", "must not be longer than runsAtMost; no run could meet both");
+        expect.ReportUnknownMembers();
+        if (read.RunsAtLeast?.Fixed > read.RunsAtMost?.Fixed) expect.AddProblem("runsAtLeast", "must not be longer than runsAtMost; no run could meet both");
         return read;
     }
 
@@ -30,7 +30,7 @@ internal static class JobDocumentExpect
     {
         if (expect == Expectations.None) return;
         writer.WriteStartObject("expect");
-        if (expect.DoneBy is { } time) writer.WriteString("doneBy", DayTime.Text(time));
+        if (expect.DoneBy is { } time) writer.WriteString("doneBy", DayTime.Format(time));
         if (expect.TimeZone is { } zone) writer.WriteString("timezone", zone);
         if (expect.StartsWithin is { } within) writer.WriteString("startsWithin", DurationText.Format(within));
         if (expect.RunsAtMost is { } most) writer.WriteString("runsAtMost", most.ToString());
@@ -40,25 +40,25 @@ internal static class JobDocumentExpect
 
     private static TimeOnly? ReadDoneBy(JobDocumentObject expect)
     {
-        if (expect.Text("doneBy", new TextRule(128, "06:00")) is not { } text) return null;
+        if (expect.ReadString("doneBy", new TextRule(128, "06:00")) is not { } text) return null;
         if (DayTime.TryParse(text, out var time)) return time;
-        expect.Wrong("doneBy", "must be a time of day from 00:00 to 23:59", "06:00");
+        expect.AddProblem("doneBy", "must be a time of day from 00:00 to 23:59", "06:00");
         return null;
     }
 
     private static string? ReadZone(JobDocumentObject expect)
     {
-        if (expect.Text("timezone", new TextRule(128, "Europe/Berlin")) is not { } zone) return null;
+        if (expect.ReadString("timezone", new TextRule(128, "Europe/Berlin")) is not { } zone) return null;
         List<Problem> unknown = [];
-        if (ZoneClock.Read(zone, unknown) is null) expect.Wrong("timezone", unknown[0].Message, unknown[0].Example);
-        else if (!expect.Has("doneBy")) expect.Wrong("timezone", "applies only to doneBy, which is missing; set doneBy or omit timezone");
+        if (ZoneClock.Resolve(zone, unknown) is null) expect.AddProblem("timezone", unknown[0].Message, unknown[0].Example);
+        else if (!expect.Has("doneBy")) expect.AddProblem("timezone", "applies only to doneBy, which is missing; set doneBy or omit timezone");
         return zone.Trim();
     }
 
     private static RunLength? ReadLength(JobDocumentObject expect, string name, string example)
     {
-        if (expect.Take(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord)) return RunLength.Usual;
+        if (expect.ReadRaw(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord)) return RunLength.Usual;
 
-        return expect.Duration(name, Shortest, Longest, example) is { } length ? new RunLength(length) : null;
+        return expect.ReadDuration(name, MinDuration, MaxDuration, example) is { } length ? new RunLength(length) : null;
     }
 }

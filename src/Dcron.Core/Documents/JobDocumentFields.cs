@@ -22,17 +22,17 @@ internal static class JobDocumentFields
 
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan Day = TimeSpan.FromDays(1);
-    public static readonly TextRule ZoneText = new(128, "Europe/Berlin");
+    public static readonly TextRule ZoneRule = new(128, "Europe/Berlin");
 
-    private static readonly TextRule Description = new(4096, Lines: true, Empty: true);
-    private static readonly TextRule ForeignValue = new(512 * 1024, "{}", Lines: true, Empty: true);
-    private static readonly TextRule ScheduleText = new(1024, "0 3 * * *");
-    private static readonly TextRule CalendarName = new(4 * CalendarId.MaxLength, "holidays");
+    private static readonly TextRule DescriptionRule = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule ForeignValueRule = new(512 * 1024, "{}", Lines: true, Empty: true);
+    private static readonly TextRule ScheduleRule = new(1024, "0 3 * * *");
+    private static readonly TextRule CalendarNameRule = new(4 * CalendarId.MaxLength, "holidays");
 
     public static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
     {
         var name = ReadName(document, nameFromUrl);
-        var (starts, expires) = ReadSpan(document);
+        var (starts, expires) = ReadStartAndExpiry(document);
         Schedule? schedule = document.Has("after") ? JobDocumentAfter.Read(document, name) : ReadSchedule(document, name, problems);
         var work = JobDocumentWork.Read(document);
         var crontab = JobDocumentCrontab.Read(document);
@@ -43,33 +43,33 @@ internal static class JobDocumentFields
             Schedule = schedule!,
             Work = work!,
             Inputs = JobDocumentInputs.Read(document, schedule, work),
-            Description = document.Text("description", Description) ?? "",
-            Labels = document.Map("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Description = document.ReadString("description", DescriptionRule) ?? "",
+            Labels = document.ReadMap("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName) ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = ReadOwner(document),
             Runbook = JobDocumentAlerts.ReadRunbook(document),
             Target = ReadTarget(document),
-            Overlap = document.Word("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
-            Cooldown = document.Duration("cooldown", Second, 366 * Day, "10m") ?? TimeSpan.Zero,
+            Overlap = document.ReadEnum("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
+            Cooldown = document.ReadDuration("cooldown", Second, 366 * Day, "10m") ?? TimeSpan.Zero,
             Misfire = ReadMisfire(document),
             Retry = ReadRetry(document),
-            Timeout = document.Duration("timeout", Second, 30 * Day, "10m"),
-            KillGrace = document.Duration("killGrace", TimeSpan.Zero, Day, "10s") ?? JobDefinition.DefaultKillGrace,
-            OnLost = document.Word("onLost", JobDocumentWords.OnLost) ?? OnLost.Mark,
-            PauseAfterFailures = document.Whole("pauseAfterFailures", 1, JobDocumentAlerts.MaxFailures, 3) ?? 0,
+            Timeout = document.ReadDuration("timeout", Second, 30 * Day, "10m"),
+            KillGrace = document.ReadDuration("killGrace", TimeSpan.Zero, Day, "10s") ?? JobDefinition.DefaultKillGrace,
+            OnLost = document.ReadEnum("onLost", JobDocumentWords.OnLost) ?? OnLost.Mark,
+            PauseAfterFailures = document.ReadInteger("pauseAfterFailures", 1, JobDocumentAlerts.MaxFailures, 3) ?? 0,
             StartsAt = starts,
             ExpiresAt = expires,
-            Ephemeral = document.Flag("ephemeral") ?? false,
+            Ephemeral = document.ReadBoolean("ephemeral") ?? false,
             History = ReadHistory(document),
             CopyOutput = JobDocumentOutput.Read(document),
-            Priority = document.Whole("priority", -100, 100, 10) ?? 0,
+            Priority = document.ReadInteger("priority", -100, 100, 10) ?? 0,
             Expect = JobDocumentExpect.Read(document),
             Alerts = JobDocumentAlerts.Read(document),
-            Foreign = document.Map("foreign", 20, ForeignValue, """{"dkron": "{}"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Foreign = document.ReadMap("foreign", 20, ForeignValueRule, """{"dkron": "{}"}""", WhyInvalidLabelName) ?? ImmutableSortedDictionary<string, string>.Empty,
             Calendars = ReadCalendars(document),
-            OnExcluded = document.Word("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
-            IgnoreBlackouts = document.Flag("ignoreBlackouts") ?? false,
+            OnExcluded = document.ReadEnum("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
+            IgnoreBlackouts = document.ReadBoolean("ignoreBlackouts") ?? false,
             Jitter = ReadJitter(document),
-            JitterPerNode = document.Flag("jitterPerNode") ?? false,
+            JitterPerNode = document.ReadBoolean("jitterPerNode") ?? false,
             Crontab = crontab,
         };
         CheckCooldown(document, definition, schedule);
@@ -80,28 +80,28 @@ internal static class JobDocumentFields
     public static void Write(Utf8JsonWriter writer, JobDefinition job)
     {
         writer.WriteString("name", job.Name.Value);
-        Text(writer, "description", job.Description, "");
-        Map(writer, "labels", job.Labels);
+        WriteText(writer, "description", job.Description, "");
+        WriteMap(writer, "labels", job.Labels);
         WriteOwner(writer, job.Owner);
-        Text(writer, "runbook", job.Runbook, "");
+        WriteText(writer, "runbook", job.Runbook, "");
         if (job.Schedule is AfterSchedule after) JobDocumentAfter.Write(writer, after);
         else writer.WriteString("schedule", job.Schedule.Text);
-        Text(writer, "timezone", job.Schedule.TimeZone);
-        Texts(writer, "calendars", job.Calendars.Select(name => name.Value));
-        if (job.OnExcluded != OnExcluded.Skip) writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Of(job.OnExcluded));
+        WriteText(writer, "timezone", job.Schedule.TimeZone);
+        WriteTexts(writer, "calendars", job.Calendars.Select(name => name.Value));
+        if (job.OnExcluded != OnExcluded.Skip) writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Format(job.OnExcluded));
         if (job.IgnoreBlackouts) writer.WriteBoolean("ignoreBlackouts", true);
-        Duration(writer, "jitter", job.Jitter, TimeSpan.Zero);
+        WriteDuration(writer, "jitter", job.Jitter, TimeSpan.Zero);
         if (job.JitterPerNode) writer.WriteBoolean("jitterPerNode", true);
         JobDocumentWork.Write(writer, job.Work);
         JobDocumentInputs.Write(writer, job.Inputs);
         WriteTarget(writer, job.Target);
-        if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Of(job.Overlap));
-        Duration(writer, "cooldown", job.Cooldown, TimeSpan.Zero);
+        if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Format(job.Overlap));
+        WriteDuration(writer, "cooldown", job.Cooldown, TimeSpan.Zero);
         WriteMisfire(writer, job.Misfire);
         WriteRetry(writer, job.Retry);
         if (job.Timeout is { } timeout) writer.WriteString("timeout", DurationText.Format(timeout));
-        Duration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
-        if (job.OnLost != OnLost.Mark) writer.WriteString("onLost", JobDocumentWords.OnLost.Of(job.OnLost));
+        WriteDuration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
+        if (job.OnLost != OnLost.Mark) writer.WriteString("onLost", JobDocumentWords.OnLost.Format(job.OnLost));
         if (job.PauseAfterFailures > 0) writer.WriteNumber("pauseAfterFailures", job.PauseAfterFailures);
         if (job.StartsAt is { } starts) writer.WriteString("startsAt", Instants.ExactText(starts));
         if (job.ExpiresAt is { } expires) writer.WriteString("expiresAt", Instants.ExactText(expires));
@@ -111,7 +111,7 @@ internal static class JobDocumentFields
         if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
         JobDocumentExpect.Write(writer, job.Expect);
         JobDocumentAlerts.Write(writer, job.Alerts);
-        Map(writer, "foreign", job.Foreign);
+        WriteMap(writer, "foreign", job.Foreign);
         JobDocumentCrontab.Write(writer, job.Crontab);
     }
 
@@ -119,14 +119,14 @@ internal static class JobDocumentFields
     {
         if (!document.Has("name"))
         {
-            if (nameFromUrl is null) document.Wrong("name", "is missing", "nightly-backup");
+            if (nameFromUrl is null) document.AddProblem("name", "is missing", "nightly-backup");
             return nameFromUrl;
         }
 
-        if (document.Text("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
-        if (!JobId.TryOf(text, out var name)) document.Wrong("name", $"is not a valid job name: expected {JobId.WhyNot(text)}", "nightly-backup");
+        if (document.ReadString("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
+        if (!JobId.TryOf(text, out var name)) document.AddProblem("name", $"is not a valid job name: expected {JobId.WhyInvalid(text)}", "nightly-backup");
         else if (nameFromUrl is { } url
-            && url != name) document.Wrong("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
+            && url != name) document.AddProblem("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
         else return name;
         return null;
     }
@@ -134,9 +134,9 @@ internal static class JobDocumentFields
     private static Schedule? ReadSchedule(JobDocumentObject document, JobId? name, JobDocumentProblems problems)
     {
         var hasZone = document.Has("timezone");
-        var zone = document.Text("timezone", ZoneText);
-        if (!document.Has("schedule")) document.Wrong("schedule", "is missing", ScheduleText.Example);
-        if (document.Text("schedule", ScheduleText) is not { } text) return null;
+        var zone = document.ReadString("timezone", ZoneRule);
+        if (!document.Has("schedule")) document.AddProblem("schedule", "is missing", ScheduleRule.Example);
+        if (document.ReadString("schedule", ScheduleRule) is not { } text) return null;
 
         // An invalid name has already been reported. Validate the schedule anyway, with a placeholder name.
         var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
@@ -144,10 +144,10 @@ internal static class JobDocumentFields
         return read && hasZone == zone is not null ? schedule : null;
     }
 
-    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadSpan(JobDocumentObject document)
+    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JobDocumentObject document)
     {
-        var (starts, expires) = (document.Instant("startsAt"), document.Instant("expiresAt"));
-        if (starts >= expires) document.Wrong("expiresAt", "must be later than startsAt; otherwise the job would never run");
+        var (starts, expires) = (document.ReadInstant("startsAt"), document.ReadInstant("expiresAt"));
+        if (starts >= expires) document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
         return (starts, expires);
     }
 
@@ -155,20 +155,20 @@ internal static class JobDocumentFields
     {
         if (job.Cooldown == TimeSpan.Zero) return;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
-            document.Wrong("cooldown", "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it");
+            document.AddProblem("cooldown", "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it");
         else if (job.Overlap != OverlapPolicy.Skip)
-            document.Wrong("cooldown", "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown");
+            document.AddProblem("cooldown", "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown");
     }
 
     private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)
     {
         var names = ImmutableArray.CreateBuilder<CalendarId>();
-        foreach (var text in document.Texts("calendars", MaxCalendars, CalendarName, """["holidays"]""") ?? [])
+        foreach (var text in document.ReadStrings("calendars", MaxCalendars, CalendarNameRule, """["holidays"]""") ?? [])
         {
             if (!CalendarId.TryOf(text, out var name))
-                document.Wrong("calendars", $"contains '{TextRule.Shown(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
+                document.AddProblem("calendars", $"contains '{TextRule.ToPrintable(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
                     """["holidays"]""");
-            else if (names.Contains(name)) document.Wrong("calendars", $"lists '{name}' twice; remove one");
+            else if (names.Contains(name)) document.AddProblem("calendars", $"lists '{name}' twice; remove one");
             else names.Add(name);
         }
 
@@ -177,10 +177,10 @@ internal static class JobDocumentFields
 
     public static TimeSpan ReadJitter(JobDocumentObject document)
     {
-        var jitter = document.Duration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
-        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.Wrong("jitter", "must be a whole number of seconds", "5m");
+        var jitter = document.ReadDuration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
+        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.AddProblem("jitter", "must be a whole number of seconds", "5m");
         return jitter;
     }
 
-    public static string? WrongLabel(string name) => new TextRule(128).Wrong(name);
+    public static string? WhyInvalidLabelName(string name) => new TextRule(128).Validate(name);
 }

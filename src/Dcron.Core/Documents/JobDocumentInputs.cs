@@ -9,7 +9,7 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes the <c>inputs</c> member: the values that a manual run prompts for.</summary>
 internal static class JobDocumentInputs
 {
-    public const int Max = 20;
+    public const int MaxInputs = 20;
 
     private const string ChoicesExample = """["eu", "us"]""";
 
@@ -20,18 +20,18 @@ internal static class JobDocumentInputs
     public static ImmutableArray<JobInput> Read(JobDocumentObject document, Schedule? schedule, WorkSpec? work)
     {
         var inputs = new List<JobInput>();
-        foreach (var item in document.Children("inputs", Max, """[{"name": "region", "default": "eu"}]"""))
+        foreach (var item in document.ReadObjects("inputs", MaxInputs, """[{"name": "region", "default": "eu"}]"""))
         {
-            var input = ReadOne(item);
+            var input = ReadInput(item);
             if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name))
-                item.Wrong("name", "is already used by another input; names must be unique");
+                item.AddProblem("name", "is already used by another input; names must be unique");
             if (!item.Has("default") && schedule is not (null or ManualSchedule))
-                item.Wrong("default", "is required because automatic runs cannot prompt for a value; set a default, or use the schedule @manually");
+                item.AddProblem("default", "is required because automatic runs cannot prompt for a value; set a default, or use the schedule @manually");
             inputs.Add(input);
         }
 
         if (inputs.Count > 0 && work is not (null or ShellWork))
-            document.Wrong("inputs", $"are passed as environment variables, which {work.Kind} jobs do not have");
+            document.AddProblem("inputs", $"are passed as environment variables, which {work.Kind} jobs do not have");
         return [.. inputs];
     }
 
@@ -43,7 +43,7 @@ internal static class JobDocumentInputs
         {
             writer.WriteStartObject();
             writer.WriteString("name", input.Name);
-            if (input.Kind != InputKind.Text) writer.WriteString("kind", Kinds.Of(input.Kind));
+            if (input.Kind != InputKind.Text) writer.WriteString("kind", Kinds.Format(input.Kind));
             if (!input.Choices.IsEmpty)
             {
                 writer.WriteStartArray("choices");
@@ -59,27 +59,27 @@ internal static class JobDocumentInputs
         writer.WriteEndArray();
     }
 
-    private static JobInput ReadOne(JobDocumentObject item)
+    private static JobInput ReadInput(JobDocumentObject item)
     {
-        if (!item.Has("name")) item.Wrong("name", "is missing", "region");
-        var name = item.Text("name", new TextRule(256, "region"));
-        if (name is not null && JobInput.WrongName(name) is { } wrongName) item.Wrong("name", wrongName, "dry_run");
-        var input = new JobInput(name ?? "", item.Word("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text))
+        if (!item.Has("name")) item.AddProblem("name", "is missing", "region");
+        var name = item.ReadString("name", new TextRule(256, "region"));
+        if (name is not null && JobInput.WhyInvalidName(name) is { } wrongName) item.AddProblem("name", wrongName, "dry_run");
+        var input = new JobInput(name ?? "", item.ReadEnum("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text))
         {
-            Choices = item.Texts("choices", 100, new TextRule(256, "eu"), ChoicesExample) ?? [],
+            Choices = item.ReadStrings("choices", 100, new TextRule(256, "eu"), ChoicesExample) ?? [],
             // Accept numbers and booleans, because YAML authors rarely quote them.
-            Default = item.Take("default") is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
+            Default = item.ReadRaw("default") is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
                 ? plain.GetRawText()
-                : item.Text("default", JobInput.Value),
-            Description = item.Text("description", new TextRule(512, Empty: true)) ?? "",
+                : item.ReadString("default", JobInput.ValueRule),
+            Description = item.ReadString("description", new TextRule(512, Empty: true)) ?? "",
         };
-        if (input.Kind == InputKind.Choice && !item.Has("choices")) item.Wrong("choices", "is required when kind is choice", ChoicesExample);
-        else if (input.Kind != InputKind.Choice && item.Has("choices")) item.Wrong("choices", "applies only when kind is choice; omit it or change the kind");
-        else if (input.Choices.Select(input.Wrong).FirstOrDefault(why => why is not null) is { } wrongChoice) item.Wrong("choices", wrongChoice);
+        if (input.Kind == InputKind.Choice && !item.Has("choices")) item.AddProblem("choices", "is required when kind is choice", ChoicesExample);
+        else if (input.Kind != InputKind.Choice && item.Has("choices")) item.AddProblem("choices", "applies only when kind is choice; omit it or change the kind");
+        else if (input.Choices.Select(input.WhyInvalid).FirstOrDefault(why => why is not null) is { } wrongChoice) item.AddProblem("choices", wrongChoice);
         else if (input is { Kind: InputKind.Secret, Default.Length: > 0 })
-            item.Wrong("default", "must be empty when kind is secret; for a fixed password, reference a secret in work.environment");
-        else if (input.Default is { } value && input.Wrong(value) is { } wrong) item.Wrong("default", wrong);
-        item.Close();
+            item.AddProblem("default", "must be empty when kind is secret; for a fixed password, reference a secret in work.environment");
+        else if (input.Default is { } value && input.WhyInvalid(value) is { } wrong) item.AddProblem("default", wrong);
+        item.ReportUnknownMembers();
         return input;
     }
 }

@@ -8,12 +8,12 @@ namespace Dcron.Core.Documents;
 internal static class JobDocumentOutput
 {
     private const string Example = """[{"to": "file", "folder": "/var/log/jobs"}]""";
-    private const int Max = 10;
+    private const int MaxCopies = 10;
 
-    private static readonly TextRule Folder = new(4096, "/var/log/jobs");
+    private static readonly TextRule DirectoryRule = new(4096, "/var/log/jobs");
 
     public static ImmutableArray<OutputCopy> Read(JobDocumentObject document) =>
-        [.. document.Children("copyOutput", Max, Example).Select(ReadOne).OfType<OutputCopy>()];
+        [.. document.ReadObjects("copyOutput", MaxCopies, Example).Select(ReadCopy).OfType<OutputCopy>()];
 
     public static void Write(Utf8JsonWriter writer, ImmutableArray<OutputCopy> copies)
     {
@@ -22,7 +22,7 @@ internal static class JobDocumentOutput
         foreach (var copy in copies)
         {
             writer.WriteStartObject();
-            writer.WriteString("to", JobDocumentWords.OutputPlace.Of(copy.To));
+            writer.WriteString("to", JobDocumentWords.OutputPlace.Format(copy.To));
             if (copy.Folder is { } folder) writer.WriteString("folder", folder);
             if (!copy.InHistory) writer.WriteBoolean("inHistory", false);
             if (copy.BodyOnly) writer.WriteBoolean("bodyOnly", true);
@@ -32,17 +32,17 @@ internal static class JobDocumentOutput
         writer.WriteEndArray();
     }
 
-    private static OutputCopy? ReadOne(JobDocumentObject copy)
+    private static OutputCopy? ReadCopy(JobDocumentObject copy)
     {
-        if (!copy.Has("to")) copy.Wrong("to", $"is missing; expected one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}", "file");
-        var to = copy.Word("to", JobDocumentWords.OutputPlace);
-        var folder = copy.Text("folder", Folder);
-        if (to == OutputPlace.File && !copy.Has("folder")) copy.Wrong("folder", "is required when copying output to files", Folder.Example);
-        else if (to is not null and not OutputPlace.File && copy.Has("folder")) copy.Wrong("folder", "applies only when copying output to files; omit it");
-        else if (folder is not null && !OutputCopy.IsAbsolute(folder)) copy.Wrong("folder", "must be an absolute path", Folder.Example);
-        var inHistory = copy.Flag("inHistory") ?? true;
-        var bodyOnly = copy.Flag("bodyOnly") ?? false;
-        copy.Close();
+        if (!copy.Has("to")) copy.AddProblem("to", $"is missing; expected one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}", "file");
+        var to = copy.ReadEnum("to", JobDocumentWords.OutputPlace);
+        var folder = copy.ReadString("folder", DirectoryRule);
+        if (to == OutputPlace.File && !copy.Has("folder")) copy.AddProblem("folder", "is required when copying output to files", DirectoryRule.Example);
+        else if (to is not null and not OutputPlace.File && copy.Has("folder")) copy.AddProblem("folder", "applies only when copying output to files; omit it");
+        else if (folder is not null && !OutputCopy.IsAbsolute(folder)) copy.AddProblem("folder", "must be an absolute path", DirectoryRule.Example);
+        var inHistory = copy.ReadBoolean("inHistory") ?? true;
+        var bodyOnly = copy.ReadBoolean("bodyOnly") ?? false;
+        copy.ReportUnknownMembers();
         return to is { } place ? new OutputCopy(place, folder, inHistory) { BodyOnly = bodyOnly } : null;
     }
 }

@@ -10,14 +10,14 @@ namespace Dcron.Core.Documents;
 /// <summary>Reads and writes the owner, the target and the policies of a job document.</summary>
 internal static class JobDocumentPolicies
 {
-    public static readonly TextRule TagValue = new(256, "eu", Empty: true);
-    private static readonly TextRule OwnerText = new(512, Empty: true);
+    public static readonly TextRule TagValueRule = new(256, "eu", Empty: true);
+    private static readonly TextRule OwnerRule = new(512, Empty: true);
 
     public static Owner ReadOwner(JobDocumentObject document)
     {
-        if (document.Child("owner", """{"name": "Ops", "email": "ops@example.org"}""") is not { } owner) return Owner.None;
-        var read = new Owner(owner.Text("name", OwnerText) ?? "", owner.Text("email", OwnerText with { Example = "ops@example.org" }) ?? "");
-        owner.Close();
+        if (document.ReadObject("owner", """{"name": "Ops", "email": "ops@example.org"}""") is not { } owner) return Owner.None;
+        var read = new Owner(owner.ReadString("name", OwnerRule) ?? "", owner.ReadString("email", OwnerRule with { Example = "ops@example.org" }) ?? "");
+        owner.ReportUnknownMembers();
         return read;
     }
 
@@ -25,29 +25,29 @@ internal static class JobDocumentPolicies
     {
         if (owner == Owner.None) return;
         writer.WriteStartObject("owner");
-        Text(writer, "name", owner.Name, "");
-        Text(writer, "email", owner.Email, "");
+        WriteText(writer, "name", owner.Name, "");
+        WriteText(writer, "email", owner.Email, "");
         writer.WriteEndObject();
     }
 
     public static Target ReadTarget(JobDocumentObject document)
     {
-        if (document.Child("target", """{"tags": {"dc": "eu"}, "nodes": 1}""") is not { } target) return Target.AnyOneNode;
-        var tags = target.Map("tags", 50, TagValue, """{"dc": "eu"}""", WrongTag) ?? ImmutableSortedDictionary<string, string>.Empty;
+        if (document.ReadObject("target", """{"tags": {"dc": "eu"}, "nodes": 1}""") is not { } target) return Target.AnyOneNode;
+        var tags = target.ReadMap("tags", 50, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName) ?? ImmutableSortedDictionary<string, string>.Empty;
         int? nodes = 1;
-        if (target.Take("nodes") is { ValueKind: JsonValueKind.String } word)
+        if (target.ReadRaw("nodes") is { ValueKind: JsonValueKind.String } word)
         {
             if (JobDocumentObject.IsWord(word, JobDocumentWords.AllNodes)) nodes = null;
-            else target.Wrong("nodes", "must be a whole number of at least 1, or 'all'", "1");
+            else target.AddProblem("nodes", "must be a whole number of at least 1, or 'all'", "1");
         }
         else
         {
-            nodes = target.Whole("nodes", 1, 10_000, 1) ?? 1;
+            nodes = target.ReadInteger("nodes", 1, 10_000, 1) ?? 1;
         }
 
-        var read = new Target(tags, nodes) { Place = target.Word("place", JobDocumentWords.Place)
-            ?? PlacementPolicy.Random, Wait = target.Duration("wait", TimeSpan.Zero, 30 * Day, "10m") };
-        target.Close();
+        var read = new Target(tags, nodes) { Place = target.ReadEnum("place", JobDocumentWords.Place)
+            ?? PlacementPolicy.Random, Wait = target.ReadDuration("wait", TimeSpan.Zero, 30 * Day, "10m") };
+        target.ReportUnknownMembers();
         return read;
     }
 
@@ -55,21 +55,21 @@ internal static class JobDocumentPolicies
     {
         if (target == Target.AnyOneNode) return;
         writer.WriteStartObject("target");
-        Map(writer, "tags", target.Tags);
+        WriteMap(writer, "tags", target.Tags);
         if (target.Nodes is null) writer.WriteString("nodes", JobDocumentWords.AllNodes);
         else if (target.Nodes is > 1 and var nodes) writer.WriteNumber("nodes", nodes);
-        if (target.Place != PlacementPolicy.Random) writer.WriteString("place", JobDocumentWords.Place.Of(target.Place));
+        if (target.Place != PlacementPolicy.Random) writer.WriteString("place", JobDocumentWords.Place.Format(target.Place));
         if (target.Wait is { } wait) writer.WriteString("wait", DurationText.Format(wait));
         writer.WriteEndObject();
     }
 
     public static MisfirePolicy ReadMisfire(JobDocumentObject document)
     {
-        if (document.Child("misfire", """{"policy": "latest", "window": "1h"}""") is not { } misfire) return MisfirePolicy.Default;
+        if (document.ReadObject("misfire", """{"policy": "latest", "window": "1h"}""") is not { } misfire) return MisfirePolicy.Default;
         var read = new MisfirePolicy(
-            misfire.Word("policy", JobDocumentWords.CatchUp) ?? MisfirePolicy.Default.Policy,
-            misfire.Duration("window", Second, 366 * Day, "1h") ?? MisfirePolicy.Default.Window);
-        misfire.Close();
+            misfire.ReadEnum("policy", JobDocumentWords.CatchUp) ?? MisfirePolicy.Default.Policy,
+            misfire.ReadDuration("window", Second, 366 * Day, "1h") ?? MisfirePolicy.Default.Window);
+        misfire.ReportUnknownMembers();
         return read;
     }
 
@@ -77,28 +77,28 @@ internal static class JobDocumentPolicies
     {
         if (misfire == MisfirePolicy.Default) return;
         writer.WriteStartObject("misfire");
-        if (misfire.Policy != MisfirePolicy.Default.Policy) writer.WriteString("policy", JobDocumentWords.CatchUp.Of(misfire.Policy));
-        Duration(writer, "window", misfire.Window, MisfirePolicy.Default.Window);
+        if (misfire.Policy != MisfirePolicy.Default.Policy) writer.WriteString("policy", JobDocumentWords.CatchUp.Format(misfire.Policy));
+        WriteDuration(writer, "window", misfire.Window, MisfirePolicy.Default.Window);
         writer.WriteEndObject();
     }
 
     public static RetryPolicy ReadRetry(JobDocumentObject document)
     {
-        if (document.Child("retry", """{"attempts": 3, "delay": "10s"}""") is not { } retry) return RetryPolicy.None;
+        if (document.ReadObject("retry", """{"attempts": 3, "delay": "10s"}""") is not { } retry) return RetryPolicy.None;
         var read = new RetryPolicy(
-            retry.Whole("attempts", 1, 100, 3) ?? RetryPolicy.None.Attempts,
-            retry.Duration("delay", TimeSpan.Zero, 30 * Day, "10s") ?? RetryPolicy.None.Delay,
-            retry.Number("backoff", 1, 1000, "2") ?? RetryPolicy.None.Backoff,
-            retry.Duration("maxDelay", TimeSpan.Zero, 30 * Day, "1h") ?? RetryPolicy.None.MaxDelay)
+            retry.ReadInteger("attempts", 1, 100, 3) ?? RetryPolicy.None.Attempts,
+            retry.ReadDuration("delay", TimeSpan.Zero, 30 * Day, "10s") ?? RetryPolicy.None.Delay,
+            retry.ReadNumber("backoff", 1, 1000, "2") ?? RetryPolicy.None.Backoff,
+            retry.ReadDuration("maxDelay", TimeSpan.Zero, 30 * Day, "1h") ?? RetryPolicy.None.MaxDelay)
         {
-            Jitter = retry.Number("jitter", 0, 1, "0.2") ?? RetryPolicy.None.Jitter,
-            OtherNode = retry.Flag("otherNode") ?? RetryPolicy.None.OtherNode,
+            Jitter = retry.ReadNumber("jitter", 0, 1, "0.2") ?? RetryPolicy.None.Jitter,
+            OtherNode = retry.ReadBoolean("otherNode") ?? RetryPolicy.None.OtherNode,
         };
-        retry.Close();
+        retry.ReportUnknownMembers();
 
         // The delay would silently be cut to maxDelay.
         if (read.Delay > read.MaxDelay)
-            retry.Wrong("maxDelay", $"is {DurationText.Format(read.MaxDelay)}, shorter than the delay of {DurationText.Format(read.Delay)}",
+            retry.AddProblem("maxDelay", $"is {DurationText.Format(read.MaxDelay)}, shorter than the delay of {DurationText.Format(read.Delay)}",
                 DurationText.Format(read.Delay));
         return read;
     }
@@ -108,9 +108,9 @@ internal static class JobDocumentPolicies
         if (retry == RetryPolicy.None) return;
         writer.WriteStartObject("retry");
         if (retry.Attempts != RetryPolicy.None.Attempts) writer.WriteNumber("attempts", retry.Attempts);
-        Duration(writer, "delay", retry.Delay, RetryPolicy.None.Delay);
+        WriteDuration(writer, "delay", retry.Delay, RetryPolicy.None.Delay);
         if (!retry.Backoff.Equals(RetryPolicy.None.Backoff)) writer.WriteNumber("backoff", retry.Backoff);
-        Duration(writer, "maxDelay", retry.MaxDelay, RetryPolicy.None.MaxDelay);
+        WriteDuration(writer, "maxDelay", retry.MaxDelay, RetryPolicy.None.MaxDelay);
         if (retry.Jitter > 0) writer.WriteNumber("jitter", retry.Jitter);
         if (retry.OtherNode) writer.WriteBoolean("otherNode", true);
         writer.WriteEndObject();
@@ -118,11 +118,11 @@ internal static class JobDocumentPolicies
 
     public static HistoryPolicy ReadHistory(JobDocumentObject document)
     {
-        if (document.Child("history", """{"keep": 1000, "maxAge": "720h"}""") is not { } history) return HistoryPolicy.Default;
-        var keep = history.Whole("keep", 1, 1_000_000, 1000) ?? HistoryPolicy.Default.Keep;
-        var unlimited = history.Take("maxAge") is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
-        var maxAge = unlimited ? null : history.Duration("maxAge", Second, 36_500 * Day, "720h") ?? HistoryPolicy.Default.MaxAge;
-        history.Close();
+        if (document.ReadObject("history", """{"keep": 1000, "maxAge": "720h"}""") is not { } history) return HistoryPolicy.Default;
+        var keep = history.ReadInteger("keep", 1, 1_000_000, 1000) ?? HistoryPolicy.Default.Keep;
+        var unlimited = history.ReadRaw("maxAge") is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
+        var maxAge = unlimited ? null : history.ReadDuration("maxAge", Second, 36_500 * Day, "720h") ?? HistoryPolicy.Default.MaxAge;
+        history.ReportUnknownMembers();
         return new HistoryPolicy(keep, maxAge);
     }
 
@@ -137,7 +137,7 @@ internal static class JobDocumentPolicies
     }
 
     // The characters are restricted because tags are transmitted as name=value text.
-    public static string? WrongTag(string name) =>
-        name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new TextRule(128).Wrong(name)
+    public static string? WhyInvalidTagName(string name) =>
+        name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new TextRule(128).Validate(name)
         : "is not a valid tag name: expected letters, digits, '_', '-', '.' or '/'";
 }

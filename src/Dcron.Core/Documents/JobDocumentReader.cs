@@ -13,7 +13,7 @@ internal static class JobDocumentReader
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
     public const string EditExample = """{"timeout": "10m", "labels": {"team": "billing"}}""";
 
-    internal static readonly TextRule PauseText = new(2048, Empty: true);
+    internal static readonly TextRule PauseTextRule = new(2048, Empty: true);
 
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
         JobDocumentObject.Open(root, "", problems, Example) is { } document ? Read(document, nameFromUrl, problems) : null;
@@ -33,49 +33,49 @@ internal static class JobDocumentReader
         var (none, name) = (ImmutableSortedDictionary<string, string>.Empty, new TextRule(128));
         var edit = new JobEdit
         {
-            Tags = document.Map("tags", JobEdit.MaxTags, TagValue, """{"dc": "eu"}""", WrongTag) ?? none,
-            RemoveTags = Names("removeTags", JobEdit.MaxTags),
-            Labels = document.Map("labels", JobEdit.MaxLabels, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? none,
-            RemoveLabels = Names("removeLabels", JobEdit.MaxLabels),
-            Zone = document.Text("timezone", ZoneText),
-            Minute = document.Take("minute") is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : document.Text("minute", name),
-            Timeout = IsNone("timeout") ? TimeSpan.Zero : document.Duration("timeout", Second, 30 * Day, "10m"),
+            Tags = document.ReadMap("tags", JobEdit.MaxTags, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName) ?? none,
+            RemoveTags = ReadNames("removeTags", JobEdit.MaxTags),
+            Labels = document.ReadMap("labels", JobEdit.MaxLabels, JobLabel.ValueRule, """{"team": "billing"}""", WhyInvalidLabelName) ?? none,
+            RemoveLabels = ReadNames("removeLabels", JobEdit.MaxLabels),
+            Zone = document.ReadString("timezone", ZoneRule),
+            Minute = document.ReadRaw("minute") is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : document.ReadString("minute", name),
+            Timeout = IsNone("timeout") ? TimeSpan.Zero : document.ReadDuration("timeout", Second, 30 * Day, "10m"),
             Jitter = IsNone("jitter") ? TimeSpan.Zero : document.Has("jitter") ? ReadJitter(document) : null,
-            Retries = document.Whole("retries", 0, 99, 2),
+            Retries = document.ReadInteger("retries", 0, 99, 2),
             Owner = document.Has("owner") ? ReadOwner(document) : null,
         };
-        if (edit.Minute is { } minute && !CronMinute.IsOne(minute))
-            document.Wrong("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
-        var ofZone = new List<Problem>();
-        ZoneClock.Read(edit.Zone, ofZone);
-        foreach (var problem in ofZone) document.Wrong("timezone", problem.Message, problem.Example);
-        document.Close();
+        if (edit.Minute is { } minute && !CronMinute.IsSingleMinute(minute))
+            document.AddProblem("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
+        var zoneProblems = new List<Problem>();
+        ZoneClock.Resolve(edit.Zone, zoneProblems);
+        foreach (var problem in zoneProblems) document.AddProblem("timezone", problem.Message, problem.Example);
+        document.ReportUnknownMembers();
         return edit;
 
-        ImmutableArray<string> Names(string member, int most) =>
-            document.Take(member) is { ValueKind: JsonValueKind.Array } names && names.GetArrayLength() == 0
+        ImmutableArray<string> ReadNames(string member, int most) =>
+            document.ReadRaw(member) is { ValueKind: JsonValueKind.Array } names && names.GetArrayLength() == 0
                 ? []
-                : document.Texts(member, most, name, """["old"]""") ?? [];
+                : document.ReadStrings(member, most, name, """["old"]""") ?? [];
 
-        bool IsNone(string member) => document.Take(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
+        bool IsNone(string member) => document.ReadRaw(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
     }
 
     private static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
     {
         var definition = JobDocumentFields.Read(document, nameFromUrl, problems);
-        document.Close(Remedy);
+        document.ReportUnknownMembers(HintForUnknownField);
         return definition;
     }
 
     private static Pause? ReadPaused(JobDocumentObject document)
     {
-        if (document.Child("paused", """{"reason": "disk replacement"}""") is not { } pause) return null;
-        var read = new Pause(default, pause.Text("reason", PauseText) ?? "") { By = pause.Text("by", PauseText) ?? "", Until = pause.Instant("until") };
-        pause.Close();
+        if (document.ReadObject("paused", """{"reason": "disk replacement"}""") is not { } pause) return null;
+        var read = new Pause(default, pause.ReadString("reason", PauseTextRule) ?? "") { By = pause.ReadString("by", PauseTextRule) ?? "", Until = pause.ReadInstant("until") };
+        pause.ReportUnknownMembers();
         return read;
     }
 
-    private static string? Remedy(string name) => name switch
+    private static string? HintForUnknownField(string name) => name switch
     {
         "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
         "revision" or "createdAt" or "updatedAt" or "state" or "next" or "open" or "last" or "recent" or "change" or "unreached"

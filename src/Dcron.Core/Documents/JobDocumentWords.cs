@@ -11,7 +11,7 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
 {
     public IEnumerable<string> All => words.Select(w => w.Word);
 
-    public string Of(T value)
+    public string Format(T value)
     {
         foreach (var w in words)
             if (EqualityComparer<T>.Default.Equals(w.Value, value)) return w.Word;
@@ -19,7 +19,7 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
         throw new ArgumentOutOfRangeException(nameof(value), value, $"{typeof(T).Name} {value} cannot be represented in a job document.");
     }
 
-    public T? Value(string word)
+    public T? Parse(string word)
     {
         foreach (var w in words)
             if (w.Word == word) return w.Value;

@@ -6,12 +6,12 @@ namespace Dcron.Core.Documents;
 /// <summary>Writes one member of a document, unless it equals its default.</summary>
 internal static class JobDocumentWriter
 {
-    public static void Text(Utf8JsonWriter writer, string name, string? value, string? plain = null)
+    public static void WriteText(Utf8JsonWriter writer, string name, string? value, string? defaultValue = null)
     {
-        if (value is not null && value != plain) writer.WriteString(name, value);
+        if (value is not null && value != defaultValue) writer.WriteString(name, value);
     }
 
-    public static void Texts(Utf8JsonWriter writer, string name, IEnumerable<string> values)
+    public static void WriteTexts(Utf8JsonWriter writer, string name, IEnumerable<string> values)
     {
         if (!values.Any()) return;
         writer.WriteStartArray(name);
@@ -19,12 +19,12 @@ internal static class JobDocumentWriter
         writer.WriteEndArray();
     }
 
-    public static void Duration(Utf8JsonWriter writer, string name, TimeSpan value, TimeSpan plain)
+    public static void WriteDuration(Utf8JsonWriter writer, string name, TimeSpan value, TimeSpan defaultValue)
     {
-        if (value != plain) writer.WriteString(name, DurationText.Format(value));
+        if (value != defaultValue) writer.WriteString(name, DurationText.Format(value));
     }
 
-    public static void Map(Utf8JsonWriter writer, string name, ImmutableSortedDictionary<string, string> map)
+    public static void WriteMap(Utf8JsonWriter writer, string name, ImmutableSortedDictionary<string, string> map)
     {
         if (map.IsEmpty) return;
         writer.WriteStartObject(name);

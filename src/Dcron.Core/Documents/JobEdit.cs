@@ -33,7 +33,7 @@ public sealed record JobEdit
     public Owner? Owner { get; init; }
 
     /// <summary>The names of the fields that the edit sets, such as <c>timeout, labels</c>. Empty if it sets none.</summary>
-    public string Fields => string.Join(", ", new (string Name, bool IsSet)[]
+    public string FieldNames => string.Join(", ", new (string Name, bool IsSet)[]
     {
         ("tags", Tags.Count + RemoveTags.Length > 0), ("zone", Zone is not null), ("timeout", Timeout is not null), ("retries", Retries is not null),
         ("jitter", Jitter is not null), ("minute", Minute is not null), ("labels", Labels.Count + RemoveLabels.Length > 0), ("owner", Owner is not null),
@@ -52,7 +52,7 @@ public sealed record JobEdit
     /// <summary>Applies the edit to a job, either completely or not at all.</summary>
     public bool TryApply(JobDefinition job, out JobDefinition edited, [NotNullWhen(false)] out string? whyNot)
     {
-        whyNot = Retime(job, out var schedule);
+        whyNot = ApplyZoneAndMinute(job, out var schedule);
         edited = job with
         {
             Schedule = schedule ?? job.Schedule,
@@ -68,13 +68,13 @@ public sealed record JobEdit
         return whyNot is null;
     }
 
-    private string? Retime(JobDefinition job, out Schedule? schedule)
+    private string? ApplyZoneAndMinute(JobDefinition job, out Schedule? schedule)
     {
         schedule = null;
         if (Zone is null && Minute is null) return null;
         if (job.Schedule is AfterSchedule) return "it is a dependent job, so it has no time zone or minute to change";
-        if (Minute is not null && CronMinute.Of(job.Schedule) is null) return CronMinute.None;
-        var text = Minute is null ? job.Schedule.Text : CronMinute.With(job.Schedule, Minute);
+        if (Minute is not null && CronMinute.FromSchedule(job.Schedule) is null) return CronMinute.NoSingleMinuteReason;
+        var text = Minute is null ? job.Schedule.Text : CronMinute.ReplaceMinute(job.Schedule, Minute);
         return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems) ? null : string.Join("; ", problems);
     }
 }

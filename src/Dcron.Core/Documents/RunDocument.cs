@@ -10,9 +10,9 @@ namespace Dcron.Core.Documents;
 public sealed record RunDocument(bool Force, RunOverrides Overrides)
 {
     // 400 bytes allow 100 characters in any script.
-    private static readonly TextRule Name = new(400, "ada@example.org", Empty: true);
+    private static readonly TextRule AuthorRule = new(400, "ada@example.org", Empty: true);
 
-    private static readonly TextRule Execution = new(400, "backup.20261124T070000Z");
+    private static readonly TextRule ExecutionIdRule = new(400, "backup.20261124T070000Z");
 
     /// <summary>The requester's name, or empty if none was given.</summary>
     public string By { get; init; } = "";
@@ -20,27 +20,27 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
     /// <summary>As in <see cref="JobCommand.Run.InPlaceOf"/>.</summary>
     public ExecutionId? InPlaceOf { get; init; }
 
-    public static readonly RunDocument Plain = new(false, RunOverrides.None);
+    public static readonly RunDocument Default = new(false, RunOverrides.None);
 
     /// <summary>Reads the request and reports all of its problems at once. Do not use the result if there are any.</summary>
     public static RunDocument Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
         var found = new JobDocumentProblems();
-        var read = Plain;
+        var read = Default;
         if (JobDocumentObject.Open(root, "", found, """{"force": true}""") is { } document)
         {
-            var environment = document.Map("environment", 200, JobDocumentWork.Value, """{"LEVEL": "debug"}""", JobDocumentWork.WrongVariable);
+            var environment = document.ReadMap("environment", 200, JobDocumentWork.VariableValueRule, """{"LEVEL": "debug"}""", JobDocumentWork.WhyInvalidVariableName);
             // Accept an empty list, which API clients commonly send.
-            var arguments = document.Take("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
+            var arguments = document.ReadRaw("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
                 ? []
-                : document.Texts("arguments", 1000, JobDocumentWork.Argument, """["--full"]""") ?? [];
+                : document.ReadStrings("arguments", 1000, JobDocumentWork.ArgumentRule, """["--full"]""") ?? [];
             var variables = WithInputs(document, environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
-            read = new RunDocument(document.Flag("force") ?? false, new RunOverrides(variables, arguments))
+            read = new RunDocument(document.ReadBoolean("force") ?? false, new RunOverrides(variables, arguments))
             {
                 InPlaceOf = ReadExecution(document, "inPlaceOf"),
-                By = document.Text("by", Name) ?? "",
+                By = document.ReadString("by", AuthorRule) ?? "",
             };
-            document.Close();
+            document.ReportUnknownMembers();
         }
 
         problems = found.ToList();
@@ -49,15 +49,15 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
 
     // Only the job's partition knows the current definition, so it checks whether the job accepts these inputs.
     private static ImmutableSortedDictionary<string, string> WithInputs(JobDocumentObject document, ImmutableSortedDictionary<string, string> variables) =>
-        document.Map("inputs", JobDocumentInputs.Max, JobInput.Value, """{"region": "eu"}""", JobInput.WrongName, acceptsScalars: true) is { } inputs
-            ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.VariableOf(input.Key), input.Value)))
+        document.ReadMap("inputs", JobDocumentInputs.MaxInputs, JobInput.ValueRule, """{"region": "eu"}""", JobInput.WhyInvalidName, acceptsScalars: true) is { } inputs
+            ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.ToVariableName(input.Key), input.Value)))
             : variables;
 
     private static ExecutionId? ReadExecution(JobDocumentObject document, string name)
     {
-        if (document.Text(name, Execution) is not { } text) return null;
+        if (document.ReadString(name, ExecutionIdRule) is not { } text) return null;
         if (ExecutionId.TryParse(text, out var id)) return id;
-        document.Wrong(name, "is not a valid execution id", Execution.Example);
+        document.AddProblem(name, "is not a valid execution id", ExecutionIdRule.Example);
         return null;
     }
 }

@@ -29,7 +29,7 @@ public static class AttemptStates
     private static readonly AttemptState[] All = Enum.GetValues<AttemptState>();
 
     /// <exception cref="ArgumentOutOfRangeException">The state is not a defined value.</exception>
-    public static string Word(this AttemptState state) => state switch
+    public static string ToWireName(this AttemptState state) => state switch
     {
         AttemptState.Armed => "armed",
         AttemptState.Queued => "queued",
@@ -42,10 +42,10 @@ public static class AttemptStates
     };
 
     /// <summary>Null if the name is unknown.</summary>
-    public static AttemptState? Of(string word)
+    public static AttemptState? Parse(string word)
     {
         foreach (var state in All)
-            if (state.Word() == word) return state;
+            if (state.ToWireName() == word) return state;
         return null;
     }
 }

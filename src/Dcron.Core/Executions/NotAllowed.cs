@@ -3,8 +3,8 @@ namespace Dcron.Core.Executions;
 /// <summary>Describes an attempt that its node's settings forbid. It is a failure with a special reason, because older stores, clients and nodes could not read a new outcome.</summary>
 public static class NotAllowed
 {
-    public static string Reason(string node, string rule) => $"{StoredReason.NotAllowedPrefix}{node}: {rule}";
+    public static string FormatReason(string node, string rule) => $"{StoredReason.NotAllowedPrefix}{node}: {rule}";
 
-    public static bool Is(AttemptResult? result) =>
+    public static bool Matches(AttemptResult? result) =>
         result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNotAllowed(result.Reason);
 }

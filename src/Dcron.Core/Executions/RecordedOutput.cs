@@ -7,44 +7,44 @@ namespace Dcron.Core.Executions;
 public static class RecordedOutput
 {
     /// <summary>The marker line that replaces the omitted bytes between head and tail.</summary>
-    public static string CutLine(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Cut}{bytes} bytes cut ...]\n");
+    public static string FormatTruncationMarker(long bytes) => string.Create(CultureInfo.InvariantCulture, $"\n{OutputNotes.Truncated}{bytes} bytes cut ...]\n");
 
     /// <summary>The recorded output from an offset on: nothing, one part, or head and tail.</summary>
     /// <param name="cut">The number of bytes omitted from the recorded text.</param>
     public static IEnumerable<OutputPart> Read(string text, long cut, long offset)
     {
-        var line = CutLine(cut);
+        var line = FormatTruncationMarker(cut);
         var at = cut > 0 ? text.IndexOf(line, StringComparison.Ordinal) : -1;
         var head = at < 0 ? text : text[..at];
-        var headEnd = LengthOf(head);
-        if (offset < headEnd) yield return From(head, 0, offset, skipped: 0);
+        var headEnd = OriginalByteCount(head);
+        if (offset < headEnd) yield return SliceFromOffset(head, 0, offset, skipped: 0);
         if (at < 0) yield break;
         var (tail, tailStart) = (text[(at + line.Length)..], headEnd + cut);
         var wanted = Math.Max(offset, tailStart);
-        if (wanted < tailStart + LengthOf(tail)) yield return From(tail, tailStart, wanted, wanted - Math.Max(offset, headEnd));
+        if (wanted < tailStart + OriginalByteCount(tail)) yield return SliceFromOffset(tail, tailStart, wanted, wanted - Math.Max(offset, headEnd));
     }
 
-    private static OutputPart From(string text, long start, long offset, long skipped)
+    private static OutputPart SliceFromOffset(string text, long start, long offset, long skipped)
     {
         var index = 0;
         var place = start;
         foreach (var rune in text.EnumerateRunes())
         {
             if (place >= offset) break;
-            place += LengthOf(rune);
+            place += OriginalByteCount(rune);
             index += rune.Utf16SequenceLength;
         }
 
-        return new OutputPart(place, text[index..], start + LengthOf(text), skipped);
+        return new OutputPart(place, text[index..], start + OriginalByteCount(text), skipped);
     }
 
-    private static long LengthOf(string text)
+    private static long OriginalByteCount(string text)
     {
         var length = 0L;
-        foreach (var rune in text.EnumerateRunes()) length += LengthOf(rune);
+        foreach (var rune in text.EnumerateRunes()) length += OriginalByteCount(rune);
         return length;
     }
 
     // A Unicode control picture replaces a single control byte of the original output.
-    private static int LengthOf(Rune rune) => rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
+    private static int OriginalByteCount(Rune rune) => rune.Value is (>= 0x2400 and < 0x2420) or 0x2421 ? 1 : rune.Utf8SequenceLength;
 }

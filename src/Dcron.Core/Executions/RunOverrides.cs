@@ -43,7 +43,7 @@ public sealed record RunOverrides(ImmutableSortedDictionary<string, string> Envi
     };
 
     /// <summary>Why these overrides cannot be applied to the work, or null if they can.</summary>
-    public string? WhyNot(WorkSpec work) => IsEmpty || work is ShellWork
+    public string? WhyNotApplicable(WorkSpec work) => IsEmpty || work is ShellWork
         ? null
         : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
 
@@ -63,5 +63,5 @@ public sealed record RunOverrides(ImmutableSortedDictionary<string, string> Envi
 
     public override int GetHashCode() => HashCode.Combine(Environment.Count, Arguments.Length);
 
-    private bool IsSecret(string variable) => SecretInputs.Contains(variable) || SecretNames.Includes(variable);
+    private bool IsSecret(string variable) => SecretInputs.Contains(variable) || SecretNames.IsSecret(variable);
 }

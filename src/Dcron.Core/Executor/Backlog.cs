@@ -9,9 +9,9 @@ internal sealed class Backlog
     public static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(250);
 
     /// <summary>A shorter wait is an ordinary burst, which starts as fast as slots allow.</summary>
-    private static readonly TimeSpan PacedAfter = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PacingThreshold = TimeSpan.FromSeconds(5);
 
-    private const string TooLate = "the job's misfire policy does not run it this late";
+    private const string TooLateReason = "the job's misfire policy does not run it this late";
 
     private readonly List<LedgerItem> items = [];
 
@@ -28,28 +28,28 @@ internal sealed class Backlog
     {
         item = items[0];
         items.RemoveAt(0);
-        return items.Count > 0 && Accumulates(item) && now - item.Attempt.ToStartAt > PacedAfter;
+        return items.Count > 0 && CanAccumulate(item) && now - item.Attempt.ToStartAt > PacingThreshold;
     }
 
     /// <summary>The attempts to skip while the job is blocked. The latest misfire is kept, so that the scheduler can see how long the job has not started.</summary>
-    public List<(LedgerItem Item, string Why)> Overflow(DateTimeOffset now)
+    public List<(LedgerItem Item, string Why)> FindOverflow(DateTimeOffset now)
     {
-        var skipped = items.Where(item => IsMisfire(item, now)).SkipLast(1).Select(item => (item, TooLate)).ToList();
-        var excess = items.Count(Accumulates) - skipped.Count - MisfirePolicy.MaxCatchUp;
+        var skipped = items.Where(item => IsMisfire(item, now)).SkipLast(1).Select(item => (item, TooLateReason)).ToList();
+        var excess = items.Count(CanAccumulate) - skipped.Count - MisfirePolicy.MaxCatchUp;
         if (excess <= 0) return skipped;
-        var oldest = items.Where(Accumulates).Except(skipped.Select(skip => skip.item)).Take(excess).ToList();
+        var oldest = items.Where(CanAccumulate).Except(skipped.Select(skip => skip.item)).Take(excess).ToList();
         return [.. skipped, .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait"))];
     }
 
     /// <summary>The attempts to skip when the job gets a slot again, or null if there are none. A job with nothing running here keeps its latest due time, however late, because it was only queued behind other jobs. Requested runs and retries are never skipped.</summary>
-    public List<(LedgerItem Item, string Why)>? Misfires(DateTimeOffset now, bool jobIsRunning)
+    public List<(LedgerItem Item, string Why)>? FindMisfires(DateTimeOffset now, bool jobIsRunning)
     {
         if (!IsMisfire(First, now)) return null;
         var latest = items.FindLast(item => item.Attempt.StartBy is not null);
         List<(LedgerItem, string)> skipped = [];
         foreach (var item in items)
         {
-            if (IsMisfire(item, now) && (jobIsRunning || item != latest)) skipped.Add((item, TooLate));
+            if (IsMisfire(item, now) && (jobIsRunning || item != latest)) skipped.Add((item, TooLateReason));
             else if (item != latest && WantsNoCatchUp(item)) skipped.Add((item, "the job's misfire policy runs only the latest due time"));
         }
 
@@ -64,5 +64,5 @@ internal sealed class Backlog
     private static bool WantsNoCatchUp(LedgerItem item) => item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
 
     // Only these keep arriving while a job hangs. Catch-ups, backfills and manual runs are bounded by the scheduler.
-    private static bool Accumulates(LedgerItem item) => item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
+    private static bool CanAccumulate(LedgerItem item) => item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
 }

@@ -30,23 +30,23 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
     public int? RecentLimit { get; init; }
 
     /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
-    public long Files => FilesFor(Limit, Requests?.Limit ?? 0);
+    public long RequiredFiles => FilesFor(Limit, Requests?.Limit ?? 0);
 
     public static long FilesFor(int commands, int requests) => ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
 
     /// <param name="isConfigured">Whether the operator set <paramref name="maxRunning"/>. It then covers all work, and one job can use all of it.</param>
     /// <param name="reserved">The number of reserved slots, or null for a fifth of the limit.</param>
     /// <param name="files">Null if the open file limit is unknown or too high to matter.</param>
-    public static ExecutorCapacity Of(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
+    public static ExecutorCapacity Create(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
     {
         var spare = files is { } f ? f.Limit - f.Open - ReservedFiles : long.MaxValue;
-        if (isConfigured) return Pool(maxRunning, spare / FilesPerAttempt);
+        if (isConfigured) return CreatePool(maxRunning, spare / FilesPerAttempt);
 
         // A third of scarce descriptors is kept for requests.
-        var commands = Pool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
-        return commands with { Requests = Pool(DefaultRequestLimit, (spare - commands.Files) / FilesPerRequest) with { RecentLimit = DefaultLimit } };
+        var commands = CreatePool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
+        return commands with { Requests = CreatePool(DefaultRequestLimit, (spare - commands.RequiredFiles) / FilesPerRequest) with { RecentLimit = DefaultLimit } };
 
-        ExecutorCapacity Pool(int wanted, long affordable)
+        ExecutorCapacity CreatePool(int wanted, long affordable)
         {
             // One slot always remains, so that a node at its file limit fails attempts visibly rather than never trying.
             var limit = (int)Math.Clamp(affordable, 1, wanted);

@@ -8,24 +8,24 @@ public sealed class ExecutorLedger
 {
     private readonly LedgerItems items = new();
     // Most attempts start on the same whole seconds, so this queues distinct start times, each with its attempts in arming order.
-    private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> instants = new();
+    private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> startTimes = new();
     private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
 
     // In order of completion. Items that the scheduler has acknowledged are removed lazily.
     private readonly List<LedgerItem> ended = [];
-    private readonly OverlapLines lines;
+    private readonly OverlapEnforcer overlaps;
     private readonly ExecutorSlots slots = new("slot"), requests = new("request slot");
     private int unacknowledged;
-    private Queue<LedgerItem>? spare;
+    private Queue<LedgerItem>? spareQueue;
 
-    public ExecutorLedger() => lines = new OverlapLines(items, Enqueue);
+    public ExecutorLedger() => overlaps = new OverlapEnforcer(items, Enqueue);
 
     /// <summary>The highest term seen. Orders with a lower term are rejected.</summary>
     public long Term { get; private set; }
 
-    public int Armed { get; private set; }
+    public int ArmedCount { get; private set; }
 
-    public int Running { get; private set; }
+    public int RunningCount { get; private set; }
 
     /// <summary>Unlimited by default. Lowering it does not stop running attempts.</summary>
     public ExecutorCapacity Capacity { get => slots.Capacity; set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value); }
@@ -37,17 +37,17 @@ public sealed class ExecutorLedger
     public int RequestSlotsInUse => requests.InUse;
 
     /// <summary>The number of due attempts that are waiting for a slot.</summary>
-    public int AwaitingSlot => slots.Waiting + requests.Waiting;
+    public int AwaitingSlot => slots.WaitingCount + requests.WaitingCount;
 
     /// <summary>Armed attempts that were to start after the given instant and have passed their start deadline.</summary>
-    public IReadOnlyList<ArmedAttempt> Missed(DateTimeOffset after, DateTimeOffset now) =>
+    public IReadOnlyList<ArmedAttempt> FindMissed(DateTimeOffset after, DateTimeOffset now) =>
         [.. items.All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
 
     /// <summary>The number of due attempts that are waiting for another attempt of their job to end.</summary>
-    public int Held => lines.Held;
+    public int AwaitingOverlap => overlaps.HeldCount;
 
     /// <summary>Records the term. Returns false if it is stale, in which case the message must be ignored.</summary>
-    public bool Accept(long term)
+    public bool TryAcceptTerm(long term)
     {
         if (term < Term) return false;
         Term = term;
@@ -60,9 +60,9 @@ public sealed class ExecutorLedger
         if (items.Find(attempt.Id) is not null) return false;
         var item = new LedgerItem(attempt);
         items.Add(item);
-        lines.Add(item);
+        overlaps.Add(item);
         if (attempt.Overlap == OverlapPolicy.Allow) Enqueue(item);
-        Armed++;
+        ArmedCount++;
         return true;
     }
 
@@ -73,8 +73,8 @@ public sealed class ExecutorLedger
         var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt, Adopted = supervised };
         items.Add(item);
         if (supervised) slots.Occupy(item);
-        lines.Add(item);
-        Running++;
+        overlaps.Add(item);
+        RunningCount++;
     }
 
     /// <summary>Revokes an attempt unless it has started. An unknown attempt counts as not started.</summary>
@@ -85,52 +85,52 @@ public sealed class ExecutorLedger
             if (given.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
             given.Host?.Slots.Release(given);
             given.Phase = null;
-            Armed--;
+            ArmedCount--;
             Remove(given);
         }
 
         return new Report.Disarmed(id, revocation);
     }
 
-    /// <summary>When to call <see cref="TakeNext"/> again. Null until an attempt is armed or ends.</summary>
-    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.Next, requests.Next);
+    /// <summary>When to call <see cref="StartNextDue"/> again. Null until an attempt is armed or ends.</summary>
+    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.NextStart, requests.NextStart);
 
     private DateTimeOffset? NextDue
     {
         get
         {
-            while (instants.TryPeek(out var instant, out _))
+            while (startTimes.TryPeek(out var instant, out _))
             {
                 var queue = byStart[instant];
                 while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed) queue.Dequeue();
                 if (queue.Count > 0) return instant;
-                byStart.Remove(instants.Dequeue(), out spare);
+                byStart.Remove(startTimes.Dequeue(), out spareQueue);
             }
 
             return null;
         }
     }
 
-    /// <summary>When to call <see cref="Decide"/> again. Null if no decision is pending.</summary>
-    public DateTimeOffset? NextDecision => lines.Next;
+    /// <summary>When to call <see cref="DecideOverlaps"/> again. Null if no decision is pending.</summary>
+    public DateTimeOffset? NextOverlapDecision => overlaps.NextDecision;
 
-    /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from <see cref="TakeNext"/>. The caller must end the returned attempts, whether running or armed.</summary>
-    public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now) => lines.Decide(now);
+    /// <summary>Applies the overlap policy to due and waiting attempts. Those that may start become available from <see cref="StartNextDue"/>. The caller must end the returned attempts, whether running or armed.</summary>
+    public IReadOnlyList<OverlapEnd> DecideOverlaps(DateTimeOffset now) => overlaps.Decide(now);
 
     /// <summary>The number of due attempts that are waiting for an execution lease, a slot or another execution.</summary>
-    public int Waiting(DateTimeOffset now) =>
-        NextDue <= now || Held > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : AwaitingSlot;
+    public int CountWaiting(DateTimeOffset now) =>
+        NextDue <= now || AwaitingOverlap > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : AwaitingSlot;
 
     /// <summary>Marks the next due attempt that gets a slot as running, and returns it. Null if there is none. Call <see cref="TakeSkipped"/> afterwards.</summary>
-    public DueStart? TakeNext(DateTimeOffset now)
+    public DueStart? StartNextDue(DateTimeOffset now)
     {
         while (NextDue is { } next && next <= now)
         {
             var item = byStart[next].Dequeue();
-            if (SlotsOf(item).Request(item)) return Start(item, now);
+            if (GetSlotPool(item).AcquireOrEnqueue(item)) return Start(item, now);
         }
 
-        return (slots.Take(now) ?? requests.Take(now)) is { } waited ? Start(waited, now) : null;
+        return (slots.GrantNextWaiting(now) ?? requests.GrantNextWaiting(now)) is { } waited ? Start(waited, now) : null;
     }
 
     /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.</summary>
@@ -145,34 +145,34 @@ public sealed class ExecutorLedger
         requests.TakeSkipped() is { Count: > 0 } some ? [.. slots.TakeSkipped(), .. some] : slots.TakeSkipped();
 
     /// <summary>Why the job's due attempts get no slot, or null if none is waiting for one.</summary>
-    public string? WaitReason(JobId job, string node) => slots.WaitReason(job, node) ?? requests.WaitReason(job, node);
+    public string? GetWaitReason(JobId job, string node) => slots.GetWaitReason(job, node) ?? requests.GetWaitReason(job, node);
 
-    private ExecutorSlots SlotsOf(LedgerItem item) => Capacity.Requests is not null && SlotPools.Of(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
+    private ExecutorSlots GetSlotPool(LedgerItem item) => Capacity.Requests is not null && SlotPools.ForWork(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
 
     private DueStart Start(LedgerItem item, DateTimeOffset now)
     {
         item.Phase = LedgerPhase.Running;
         item.StartedAt = now;
-        Armed--;
-        Running++;
+        ArmedCount--;
+        RunningCount++;
         return new DueStart(item.Attempt, now);
     }
 
-    public DateTimeOffset StartedAt(AttemptId id) => Known(id).StartedAt!.Value;
+    public DateTimeOffset GetStartTime(AttemptId id) => GetRequiredItem(id).StartedAt!.Value;
 
     /// <summary>Records an attempt's result, whether or not it ran.</summary>
     public void Finish(AttemptId id, AttemptResult result)
     {
-        var item = Known(id);
-        if (item.Phase == LedgerPhase.Running) Running--;
-        else if (item.Phase == LedgerPhase.Armed) Armed--;
+        var item = GetRequiredItem(id);
+        if (item.Phase == LedgerPhase.Running) RunningCount--;
+        else if (item.Phase == LedgerPhase.Armed) ArmedCount--;
         else throw new InvalidOperationException($"Attempt {id} has ended already.");
         item.Host?.Slots.Release(item);
         item.Phase = LedgerPhase.Finished;
         item.Result = result;
         ended.Add(item);
         unacknowledged++;
-        lines.Changed(item);
+        overlaps.OnItemChanged(item);
     }
 
     /// <summary>The attempt if it is armed and has not started; null otherwise.</summary>
@@ -181,33 +181,33 @@ public sealed class ExecutorLedger
     public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
     /// <summary>Records the acknowledgement. Returns true if both the scheduler and the history have now acknowledged, which removes the attempt.</summary>
-    public bool AcknowledgedByScheduler(AttemptId id) =>
-        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: true, history: false);
+    public bool RecordSchedulerAck(AttemptId id) =>
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: true, history: false);
 
-    /// <inheritdoc cref="AcknowledgedByScheduler"/>
-    public bool AcknowledgedByHistory(AttemptId id) =>
-        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: false, history: true);
+    /// <inheritdoc cref="RecordSchedulerAck"/>
+    public bool RecordHistoryAck(AttemptId id) =>
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && RecordAck(item, scheduler: false, history: true);
 
     /// <summary>Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.</summary>
-    public IReadOnlyList<Report.Finished> Unacknowledged(DateTimeOffset endedBefore)
+    public IReadOnlyList<Report.Finished> GetUnacknowledged(DateTimeOffset endedBefore)
     {
-        ended.RemoveAll(item => item.SchedulerHasIt);
+        ended.RemoveAll(item => item.IsAckedByScheduler);
         return [.. ended.Where(item => item.Result!.FinishedAt < endedBefore).Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
     }
 
     /// <summary>Whether nothing is running and all results have been acknowledged.</summary>
-    public bool IsQuiet => Running == 0 && items.Count == Armed;
+    public bool IsIdle => RunningCount == 0 && items.Count == ArmedCount;
 
     public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
 
     /// <summary>The unfinished attempts: running ones first, then the rest by start time.</summary>
     /// <param name="job">Null for all jobs.</param>
-    public IEnumerable<AttemptView> Unfinished(DateTimeOffset now, JobId? job = null) => (job is { } one ? items.Of(one) : items.All)
+    public IEnumerable<AttemptView> GetUnfinished(DateTimeOffset now, JobId? job = null) => (job is { } one ? items.GetByJob(one) : items.All)
         .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
-        .Select(e => new AttemptView(e.Attempt.Id, StateOf(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
+        .Select(e => new AttemptView(e.Attempt.Id, GetState(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
         .OrderBy(a => a.StartedAt is null).ThenBy(a => a.Since);
 
-    private static AttemptState StateOf(LedgerItem item, DateTimeOffset now)
+    private static AttemptState GetState(LedgerItem item, DateTimeOffset now)
     {
         if (item.Phase == LedgerPhase.Running) return AttemptState.Running;
 
@@ -219,21 +219,21 @@ public sealed class ExecutorLedger
         var startAt = item.Attempt.StartAt;
         if (!byStart.TryGetValue(startAt, out var queue))
         {
-            byStart[startAt] = queue = spare ?? new Queue<LedgerItem>();
-            spare = null;
-            instants.Enqueue(startAt, startAt);
+            byStart[startAt] = queue = spareQueue ?? new Queue<LedgerItem>();
+            spareQueue = null;
+            startTimes.Enqueue(startAt, startAt);
         }
 
         queue.Enqueue(item);
     }
 
-    private bool Settle(LedgerItem item, bool scheduler, bool history)
+    private bool RecordAck(LedgerItem item, bool scheduler, bool history)
     {
-        if (scheduler && !item.SchedulerHasIt && --unacknowledged == 0) ended.Clear();
-        item.SchedulerHasIt |= scheduler;
-        item.HistoryHasIt |= history;
-        if (scheduler) lines.Changed(item);
-        if (item is not { SchedulerHasIt: true, HistoryHasIt: true }) return false;
+        if (scheduler && !item.IsAckedByScheduler && --unacknowledged == 0) ended.Clear();
+        item.IsAckedByScheduler |= scheduler;
+        item.IsAckedByHistory |= history;
+        if (scheduler) overlaps.OnItemChanged(item);
+        if (item is not { IsAckedByScheduler: true, IsAckedByHistory: true }) return false;
         Remove(item);
         // The item is in an old GC generation by now, and would keep the young result alive until that generation is collected.
         item.Result = null;
@@ -242,11 +242,11 @@ public sealed class ExecutorLedger
 
     private void Remove(LedgerItem item)
     {
-        lines.Changed(item);
+        overlaps.OnItemChanged(item);
         items.Remove(item);
     }
 
-    private LedgerItem Known(AttemptId id) => items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
+    private LedgerItem GetRequiredItem(AttemptId id) => items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
 }
 
 /// <summary>An attempt that starts now.</summary>

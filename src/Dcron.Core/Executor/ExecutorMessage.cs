@@ -89,7 +89,7 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
 public sealed record Pulse(long Term, Incarnation To, long Stamp) : ExecutorMessage
 {
     /// <summary>The membership table's verdict on the executor, if the cluster has a table.</summary>
-    public MembershipVerdict Word { get; init; }
+    public MembershipVerdict Verdict { get; init; }
 }
 
 /// <summary>Executor to scheduler, each second during shutdown: send no more work, and move the armed attempts elsewhere.</summary>

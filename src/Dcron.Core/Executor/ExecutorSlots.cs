@@ -11,13 +11,13 @@ internal sealed class ExecutorSlots
     private readonly string slotName;
     private readonly HostShare noHost;
     private readonly RecentStarts recent = new();
-    private readonly SortedSet<HostShare> ready = new(Comparer<HostShare>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
-    private readonly Queue<JobShare> paced = new();
+    private readonly SortedSet<HostShare> waitingHosts = new(Comparer<HostShare>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
+    private readonly Queue<JobShare> pacedJobs = new();
     private readonly List<SkippedAttempt> skipped = [];
-    private int holders;
+    private int jobsHoldingSlots;
     private long sequence;
 
-    /// <param name="slotName">The term for a slot in the messages of <see cref="WaitReason"/>.</param>
+    /// <param name="slotName">The term for a slot in the messages of <see cref="GetWaitReason"/>.</param>
     public ExecutorSlots(string slotName) => (this.slotName, noHost) = (slotName, new HostShare(this, null));
 
     public ExecutorCapacity Capacity
@@ -27,37 +27,37 @@ internal sealed class ExecutorSlots
         {
             if (field == value) return;
             field = value;
-            foreach (var host in ready.ToList()) Sort(host);
+            foreach (var host in waitingHosts.ToList()) UpdateHostRank(host);
         }
     } = ExecutorCapacity.Unlimited;
 
     public int InUse { get; private set; }
 
-    public int Waiting { get; private set; }
+    public int WaitingCount { get; private set; }
 
-    /// <summary>When to call <see cref="Take"/> again. Null until a slot is released.</summary>
-    public DateTimeOffset? Next
+    /// <summary>When to call <see cref="GrantNextWaiting"/> again. Null until a slot is released.</summary>
+    public DateTimeOffset? NextStart
     {
         get
         {
             DateTimeOffset? nextAdmission = null;
-            if (ready.Min is { } host && Admits(host.Rank.Reserve)) nextAdmission = IsRamping ? recent.NextExpiry : DateTimeOffset.MinValue;
+            if (waitingHosts.Min is { } host && HasFreeSlotBeyond(host.Rank.Reserve)) nextAdmission = IsStartRateLimited ? recent.NextExpiry : DateTimeOffset.MinValue;
 
-            return Instants.Earliest(nextAdmission, paced.TryPeek(out var job) ? job.PacedUntil : null);
+            return Instants.Earliest(nextAdmission, pacedJobs.TryPeek(out var job) ? job.PacedUntil : null);
         }
     }
 
-    private bool IsRamping => recent.Count >= Capacity.RecentLimit;
+    private bool IsStartRateLimited => recent.Count >= Capacity.RecentLimit;
 
-    /// <summary>Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until <see cref="Take"/> returns it.</summary>
-    public bool Request(LedgerItem item)
+    /// <summary>Requests a slot for a due attempt. Returns true if it starts now. Otherwise it waits until <see cref="GrantNextWaiting"/> returns it.</summary>
+    public bool AcquireOrEnqueue(LedgerItem item)
     {
         var name = item.Attempt.Id.Execution.Job;
         // A no-op holds no slot, so it cannot delay waiting attempts. This is the hot path, and allocates nothing.
-        if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (Waiting == 0 || !jobs.ContainsKey(name))) return true;
+        if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (WaitingCount == 0 || !jobs.ContainsKey(name))) return true;
 
         var job = Register(item);
-        if (Waiting == 0 && !IsRamping && Admits(ReserveOf(job, item.Host!)))
+        if (WaitingCount == 0 && !IsStartRateLimited && HasFreeSlotBeyond(GetTotalReserve(job, item.Host!)))
         {
             Grant(item, job);
             return true;
@@ -66,8 +66,8 @@ internal sealed class ExecutorSlots
         if (job.Backlog is not { Count: > 0 }) job.Sequence = ++sequence;
         (job.Backlog ??= new Backlog()).Add(item);
         item.AwaitsSlot = true;
-        Waiting++;
-        Sort(job);
+        WaitingCount++;
+        UpdateJobRank(job);
         return false;
     }
 
@@ -75,20 +75,20 @@ internal sealed class ExecutorSlots
     public void Occupy(LedgerItem item) => Grant(item, Register(item));
 
     /// <summary>Grants a slot to the next waiting attempt and returns it. Null if none may start now.</summary>
-    public LedgerItem? Take(DateTimeOffset now)
+    public LedgerItem? GrantNextWaiting(DateTimeOffset now)
     {
         // The second condition handles a clock that was set back.
-        while (paced.TryPeek(out var next) && (next.PacedUntil <= now || next.PacedUntil > now + Backlog.StartInterval))
+        while (pacedJobs.TryPeek(out var next) && (next.PacedUntil <= now || next.PacedUntil > now + Backlog.StartInterval))
         {
-            paced.Dequeue().PacedUntil = null;
-            Sort(next);
+            pacedJobs.Dequeue().PacedUntil = null;
+            UpdateJobRank(next);
         }
 
         recent.Expire(now);
-        while (!IsRamping && ready.Min is { } host && Admits(host.Rank.Reserve))
+        while (!IsStartRateLimited && waitingHosts.Min is { } host && HasFreeSlotBeyond(host.Rank.Reserve))
         {
             var job = host.Jobs.Min!;
-            if (job.Backlog!.Misfires(now, jobIsRunning: job.Held > 0) is not { } misfires) return StartFirst(job, now);
+            if (job.Backlog!.FindMisfires(now, jobIsRunning: job.HeldSlots > 0) is not { } misfires) return StartFirst(job, now);
             Skip(misfires, now);
         }
 
@@ -103,26 +103,26 @@ internal sealed class ExecutorSlots
         if (item.AwaitsSlot)
         {
             job.Backlog!.Remove(item);
-            Waiting--;
+            WaitingCount--;
         }
         else
         {
             InUse--;
             recent.Remove(item);
-            host.Held--;
-            if (--job.Held == 0) holders--;
+            host.HeldSlots--;
+            if (--job.HeldSlots == 0) jobsHoldingSlots--;
         }
 
         (item.Host, item.AwaitsSlot) = (null, false);
-        if (--host.Attempts == 0 && host.Name is { } name) hosts.Remove(name);
-        Sort(job);
-        Sort(host);
+        if (--host.AttemptCount == 0 && host.Name is { } name) hosts.Remove(name);
+        UpdateJobRank(job);
+        UpdateHostRank(host);
     }
 
     /// <summary>Keeps the backlog of each blocked job within its bounds.</summary>
     public void TrimBacklogs(DateTimeOffset now)
     {
-        foreach (var job in jobs.Values.Where(job => job.Backlog is { Count: > 1 }).ToList()) Skip(job.Backlog!.Overflow(now), now);
+        foreach (var job in jobs.Values.Where(job => job.Backlog is { Count: > 1 }).ToList()) Skip(job.Backlog!.FindOverflow(now), now);
     }
 
     public IReadOnlyList<SkippedAttempt> TakeSkipped()
@@ -134,15 +134,15 @@ internal sealed class ExecutorSlots
     }
 
     /// <summary>Null if no attempt of the job is waiting for a slot.</summary>
-    public string? WaitReason(JobId name, string node)
+    public string? GetWaitReason(JobId name, string node)
     {
         if (jobs.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job) return null;
         if (job.PacedUntil is not null) return $"waiting on {node} while the job's backlog starts gradually";
         var host = job.Backlog.First.Host!;
-        if (Admits(ReserveOf(job, host))) return IsRamping ? $"waiting on {node} while a burst of requests starts gradually" : null;
+        if (HasFreeSlotBeyond(GetTotalReserve(job, host))) return IsStartRateLimited ? $"waiting on {node} while a burst of requests starts gradually" : null;
         var share = InUse >= Capacity.Limit ? ""
-            : ReserveOf(host) > 0 && host.Held > job.Held ? $"; {host.Name} hold {host.Held}, and the rest is reserved for other work"
-            : $"; this job holds {job.Held}, and the rest is reserved for other jobs";
+            : GetHostReserve(host) > 0 && host.HeldSlots > job.HeldSlots ? $"; {host.Name} hold {host.HeldSlots}, and the rest is reserved for other work"
+            : $"; this job holds {job.HeldSlots}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots" : "";
         return $"waiting for a free {slotName} on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
     }
@@ -151,7 +151,7 @@ internal sealed class ExecutorSlots
     {
         var name = item.Attempt.Id.Execution.Job;
         if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobShare(name);
-        (item.Host = HostOf(item.Attempt)).Attempts++;
+        (item.Host = GetOrAddHost(item.Attempt)).AttemptCount++;
         return job;
     }
 
@@ -170,11 +170,11 @@ internal sealed class ExecutorSlots
         if (job.Backlog!.TakeFirst(now, out var item))
         {
             job.PacedUntil = now + Backlog.StartInterval;
-            paced.Enqueue(job);
+            pacedJobs.Enqueue(job);
         }
 
         item.AwaitsSlot = false;
-        Waiting--;
+        WaitingCount--;
         Grant(item, job);
         return item;
     }
@@ -183,21 +183,21 @@ internal sealed class ExecutorSlots
     {
         var host = item.Host!;
         InUse++;
-        host.Held++;
-        if (job.Held++ == 0) holders++;
-        Sort(job);
-        Sort(host);
+        host.HeldSlots++;
+        if (job.HeldSlots++ == 0) jobsHoldingSlots++;
+        UpdateJobRank(job);
+        UpdateHostRank(host);
         if (item.Attempt.Work is NoopWork) Release(item);
         else if (Capacity.RecentLimit is not null) recent.Add(item);
     }
 
-    private bool Admits(int reserve) => Capacity.Limit - InUse > (holders <= 1 && Capacity.SoleJobMayUseAll ? 0 : reserve);
+    private bool HasFreeSlotBeyond(int reserve) => Capacity.Limit - InUse > (jobsHoldingSlots <= 1 && Capacity.SoleJobMayUseAll ? 0 : reserve);
 
-    private int ReserveOf(JobShare job, HostShare host) => Capacity.ReserveForJob(job.Held) + ReserveOf(host);
+    private int GetTotalReserve(JobShare job, HostShare host) => Capacity.ReserveForJob(job.HeldSlots) + GetHostReserve(host);
 
-    private int ReserveOf(HostShare host) => host == noHost ? 0 : Capacity.ReserveForHost(host.Held);
+    private int GetHostReserve(HostShare host) => host == noHost ? 0 : Capacity.ReserveForHost(host.HeldSlots);
 
-    private HostShare HostOf(ArmedAttempt attempt)
+    private HostShare GetOrAddHost(ArmedAttempt attempt)
     {
         var name = attempt.Work switch
         {
@@ -212,32 +212,32 @@ internal sealed class ExecutorSlots
     }
 
     // A sorted set locates elements by rank, so remove an element before changing its rank.
-    private void Sort(JobShare job)
+    private void UpdateJobRank(JobShare job)
     {
-        var before = job.SortedIn;
+        var before = job.QueuedUnderHost;
         before?.Jobs.Remove(job);
-        job.SortedIn = job is { Backlog.Count: > 0, PacedUntil: null } ? job.Backlog.First.Host : null;
-        if (job.SortedIn is { } host)
+        job.QueuedUnderHost = job is { Backlog.Count: > 0, PacedUntil: null } ? job.Backlog.First.Host : null;
+        if (job.QueuedUnderHost is { } host)
         {
-            job.Rank = (job.Held, job.Backlog!.First.Attempt.StartAt, job.Sequence);
+            job.Rank = (job.HeldSlots, job.Backlog!.First.Attempt.StartAt, job.Sequence);
             host.Jobs.Add(job);
-            Sort(host);
+            UpdateHostRank(host);
         }
-        else if (job is { Held: 0, PacedUntil: null })
+        else if (job is { HeldSlots: 0, PacedUntil: null })
         {
             jobs.Remove(job.Name);
         }
 
-        if (before is not null && before != job.SortedIn) Sort(before);
+        if (before is not null && before != job.QueuedUnderHost) UpdateHostRank(before);
     }
 
-    private void Sort(HostShare host)
+    private void UpdateHostRank(HostShare host)
     {
-        if (host.IsSorted) ready.Remove(host);
-        host.IsSorted = host.Jobs.Count > 0;
+        if (host.IsQueued) waitingHosts.Remove(host);
+        host.IsQueued = host.Jobs.Count > 0;
         if (host.Jobs.Min is not { } first) return;
-        host.Rank = (ReserveOf(first, host), first.Rank, ++sequence);
-        ready.Add(host);
+        host.Rank = (GetTotalReserve(first, host), first.Rank, ++sequence);
+        waitingHosts.Add(host);
     }
 }
 

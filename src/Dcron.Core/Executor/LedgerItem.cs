@@ -14,16 +14,16 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 
     public DateTimeOffset? StartedAt { get => startedAt.Value; set => startedAt = new(value); }
     public AttemptResult? Result { get; set; }
-    public bool SchedulerHasIt { get; set; }
-    public bool HistoryHasIt { get; set; }
+    public bool IsAckedByScheduler { get; set; }
+    public bool IsAckedByHistory { get; set; }
 
     /// <inheritdoc cref="LedgerEntry.Adopted"/>
     public bool Adopted { get; init; }
 
-    public Turn Turn { get; set; }
+    public OverlapState OverlapState { get; set; }
 
     /// <summary>Records when the wait for another attempt of the job ended.</summary>
-    public void GetTurn(DateTimeOffset now) => Attempt = Attempt with { TurnAt = now };
+    public void MarkOverlapWaitEnded(DateTimeOffset now) => Attempt = Attempt with { TurnAt = now };
 
     /// <summary>Set while it holds a slot or waits for one.</summary>
     public HostShare? Host { get; set; }
@@ -40,7 +40,7 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 }
 
 /// <summary>The state of an armed attempt under its job's overlap policy.</summary>
-internal enum Turn
+internal enum OverlapState
 {
     /// <summary>It is not due yet, or its policy allows overlap.</summary>
     Undecided,

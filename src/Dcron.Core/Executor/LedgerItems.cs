@@ -18,12 +18,12 @@ internal sealed class LedgerItems
         }
     }
 
-    public IEnumerable<LedgerItem> Of(JobId job)
+    public IEnumerable<LedgerItem> GetByJob(JobId job)
     {
         for (var item = chains.GetValueOrDefault(job).First; item is not null; item = item.Later) yield return item;
     }
 
-    public LedgerItem? LastOf(JobId job) => chains.TryGetValue(job, out var chain) ? chain.Last : null;
+    public LedgerItem? FindLast(JobId job) => chains.TryGetValue(job, out var chain) ? chain.Last : null;
 
     public LedgerItem? Find(AttemptId id)
     {

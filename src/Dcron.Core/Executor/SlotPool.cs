@@ -13,5 +13,5 @@ public enum SlotPool
 public static class SlotPools
 {
     // The Kafka client starts several native threads for each attempt, so it costs as much as a process.
-    public static SlotPool Of(WorkSpec work) => work is ShellWork or ConnectorWork { Kind: ConnectorKind.Kafka } ? SlotPool.Commands : SlotPool.Requests;
+    public static SlotPool ForWork(WorkSpec work) => work is ShellWork or ConnectorWork { Kind: ConnectorKind.Kafka } ? SlotPool.Commands : SlotPool.Requests;
 }

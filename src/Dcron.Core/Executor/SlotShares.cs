@@ -4,11 +4,11 @@ namespace Dcron.Core.Executor;
 internal sealed class JobShare(JobId name)
 {
     public JobId Name => name;
-    public int Held { get; set; }
+    public int HeldSlots { get; set; }
     public Backlog? Backlog { get; set; }
     public DateTimeOffset? PacedUntil { get; set; }
     public long Sequence { get; set; }
-    public HostShare? SortedIn { get; set; }
+    public HostShare? QueuedUnderHost { get; set; }
     public (int Held, DateTimeOffset StartAt, long Sequence) Rank { get; set; }
 }
 
@@ -21,12 +21,12 @@ internal sealed class HostShare(ExecutorSlots slots, string? name)
 
     public ExecutorSlots Slots => slots;
     public string? Name => name;
-    public int Held { get; set; }
+    public int HeldSlots { get; set; }
 
     /// <summary>The number of running and waiting attempts.</summary>
-    public int Attempts { get; set; }
+    public int AttemptCount { get; set; }
 
     public SortedSet<JobShare> Jobs { get; } = new(ByRank);
-    public bool IsSorted { get; set; }
+    public bool IsQueued { get; set; }
     public (int Reserve, (int, DateTimeOffset, long) First, long Sequence) Rank { get; set; }
 }

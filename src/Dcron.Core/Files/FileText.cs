@@ -6,7 +6,7 @@ namespace Dcron.Core.Files;
 public static class FileText
 {
     // UTF-32 comes first, because its little-endian byte order mark starts with that of UTF-16.
-    private static readonly Encoding[] Marked =
+    private static readonly Encoding[] EncodingsWithBom =
     [
         new UTF32Encoding(false, true, true), new UTF32Encoding(true, true, true),
         new UTF8Encoding(true, true),
@@ -18,7 +18,7 @@ public static class FileText
     public static string Decode(ReadOnlySpan<byte> bytes)
     {
         Encoding encoding = new UTF8Encoding(false, true);
-        foreach (var marked in Marked)
+        foreach (var marked in EncodingsWithBom)
         {
             if (!bytes.StartsWith(marked.Preamble)) continue;
             encoding = marked;
@@ -29,7 +29,7 @@ public static class FileText
         try
         {
             var text = encoding.GetString(bytes);
-            if (text.Contains('\0')) throw new UnreadableTextException(WhyNul(bytes));
+            if (text.Contains('\0')) throw new UnreadableTextException(ExplainNulBytes(bytes));
             return WithLineFeeds(text);
         }
         catch (DecoderFallbackException wrong)
@@ -43,7 +43,7 @@ public static class FileText
     public static string WithLineFeeds(string text) =>
         text.Contains('\r') ? text.Replace("\r\n", "\n", StringComparison.Ordinal).Replace('\r', '\n') : text;
 
-    private static string WhyNul(ReadOnlySpan<byte> bytes)
+    private static string ExplainNulBytes(ReadOnlySpan<byte> bytes)
     {
         // In UTF-16, every second byte of Latin text is zero.
         var (even, odd) = (0, 0);

@@ -4,7 +4,7 @@ namespace Dcron.Core.Findings;
 public static class ClusterFindings
 {
     /// <summary>The author of the pause that covers a whole restore. It is persisted, so it must never change.</summary>
-    public const string Restorer = "backup restore";
+    public const string RestorePauseAuthor = "backup restore";
 
     public static Finding NoExecutor { get; } = new(
         "nodes", "no-executor", Severity.Critical, "no node has the executor role, so jobs cannot run",

@@ -19,18 +19,18 @@ public enum Severity
 /// <param name="Remedy">Empty if no action is needed, or if the cause already states it.</param>
 public sealed record Finding(string Check, string Code, Severity Severity, string Cause, string Remedy)
 {
-    public const string Cluster = "cluster";
+    public const string ClusterSubject = "cluster";
 
     private const string JobPrefix = "job/", NodePrefix = "node/";
 
     /// <summary><c>cluster</c>, <c>node/NAME</c>, <c>job/NAME</c> or <c>channel/NAME</c>.</summary>
-    public string Subject { get; init; } = Cluster;
+    public string Subject { get; init; } = ClusterSubject;
 
     /// <summary>When the condition began, or null if unknown.</summary>
     public DateTimeOffset? Since { get; init; }
 
     /// <summary>Null if the subject is not a job.</summary>
-    public string? Job => JobOf(Subject);
+    public string? Job => GetJobName(Subject);
 
     /// <summary>Null if the subject is not a node.</summary>
     public string? Node => Subject.StartsWith(NodePrefix, StringComparison.Ordinal) ? Subject[NodePrefix.Length..] : null;
@@ -39,10 +39,10 @@ public sealed record Finding(string Check, string Code, Severity Severity, strin
 
     public static Finding Ok(string check, string detail) => new(check, "ok", Severity.Ok, detail, "");
 
-    public static string? JobOf(string subject) => subject.StartsWith(JobPrefix, StringComparison.Ordinal) ? subject[JobPrefix.Length..] : null;
+    public static string? GetJobName(string subject) => subject.StartsWith(JobPrefix, StringComparison.Ordinal) ? subject[JobPrefix.Length..] : null;
 
-    public Finding OfJob(JobId job) => this with { Subject = JobPrefix + job };
+    public Finding ForJob(JobId job) => this with { Subject = JobPrefix + job };
 
     /// <summary>A finding about several nodes has the cluster as its subject, and names them in its cause.</summary>
-    public Finding OfNodes(params IReadOnlyList<string> nodes) => nodes is [var node] ? this with { Subject = NodePrefix + node } : this;
+    public Finding ForNodes(params IReadOnlyList<string> nodes) => nodes is [var node] ? this with { Subject = NodePrefix + node } : this;
 }

@@ -7,7 +7,7 @@ namespace Dcron.Core.Findings;
 public static class JobFindings
 {
     /// <summary>The code of the finding that summarizes the jobs omitted from a list.</summary>
-    public const string MoreCode = "more-jobs";
+    public const string MoreJobsCode = "more-jobs";
 
     /// <summary>The check of runs that started, but failed or breached an SLA.</summary>
     public const string RunsCheck = "jobs";
@@ -20,21 +20,21 @@ public static class JobFindings
 
     /// <param name="blocker">The result of <see cref="Rules.JobBlockers.Find"/>, or null if the nodes are unknown.</param>
     /// <returns>Null if the job is healthy or was stopped on purpose.</returns>
-    public static FailingJob? Of(JobView job, JobProblem? blocker)
+    public static FailingJob? Evaluate(JobView job, JobProblem? blocker)
     {
         if (IsStoppedOnPurpose(job, blocker)) return null;
-        if (job.Fault is { } fault) return Blocked(job, new JobProblem(MissReason.Quarantined, fault));
-        if (job.Pause is { } pause) return OfAlert(job, AlertKind.Paused, pause.Reason, at: null);
-        if ((blocker ?? job.Problem) is { } problem) return Blocked(job, problem);
-        var byLastRun = ByLastRun(job);
+        if (job.Fault is { } fault) return FromBlocker(job, new JobProblem(MissReason.Quarantined, fault));
+        if (job.Pause is { } pause) return FromAlert(job, AlertKind.Paused, pause.Reason, at: null);
+        if ((blocker ?? job.Problem) is { } problem) return FromBlocker(job, problem);
+        var byLastRun = FromLastRun(job);
         if (job.Alerts.IsEmpty) return byLastRun;
 
         // A failure explains a missed deadline, and a hung run explains the skips behind it.
-        var (alert, kind) = job.Alerts.Select(alert => (alert, kind: AlertWords.KindOf(alert.Kind))).MinBy(one => Rank(one.kind));
+        var (alert, kind) = job.Alerts.Select(alert => (alert, kind: AlertWords.ParseKind(alert.Kind))).MinBy(one => AlertPriority(one.kind));
         if (kind.IsSlaBreach() || byLastRun is null)
         {
             var reason = kind == AlertKind.NoNode ? MissReason.NoNode : alert.Reason;
-            return kind is AlertKind.NoNode or AlertKind.Skipped ? Missed(job, reason, alert.Cause, alert.At) : OfAlert(job, kind, alert.Cause, alert.At);
+            return kind is AlertKind.NoNode or AlertKind.Skipped ? FromMissedRun(job, reason, alert.Cause, alert.At) : FromAlert(job, kind, alert.Cause, alert.At);
         }
 
         // The alert dates from the first failure of a series, but it is the only source of the error text from the output.
@@ -43,27 +43,27 @@ public static class JobFindings
     }
 
     /// <summary>Keeps a few findings per code and summarizes the rest, because an outage may affect every job.</summary>
-    public static IEnumerable<Finding> Limit(IEnumerable<Finding> findings) =>
-        findings.GroupBy(one => (one.Check, one.Code, one.Severity)).SelectMany(same => same.Take(MaxPerCode).Concat(More([.. same.Skip(MaxPerCode)])));
+    public static IEnumerable<Finding> LimitPerCode(IEnumerable<Finding> findings) =>
+        findings.GroupBy(one => (one.Check, one.Code, one.Severity)).SelectMany(same => same.Take(MaxPerCode).Concat(SummarizeOmitted([.. same.Skip(MaxPerCode)])));
 
-    private static IEnumerable<Finding> More(List<Finding> rest) => rest is not [var first, ..] ? [] :
+    private static IEnumerable<Finding> SummarizeOmitted(List<Finding> rest) => rest is not [var first, ..] ? [] :
     [
-        new Finding(first.Check, MoreCode, first.Severity, $"also {first.Code}: {NameList.Some([.. rest.Select(one => one.Job!)])}", "Run 'dcron job list'."),
+        new Finding(first.Check, MoreJobsCode, first.Severity, $"also {first.Code}: {NameList.Summarize([.. rest.Select(one => one.Job!)])}", "Run 'dcron job list'."),
     ];
 
     // Needed because an alert lags its result by a second or two, and a 0.2.0 scheduler reports no alerts.
-    private static FailingJob? ByLastRun(JobView job)
+    private static FailingJob? FromLastRun(JobView job)
     {
-        if (OverlapStreak.Describe(job.Last) is { } streak) return Missed(job, MissReason.Hung, streak, job.Last[0].At) with { What = "overlapping" };
-        if (Setback.LatestVerdict(job.Last) is not { Outcome: not Outcome.Succeeded } last) return null;
-        if (last.Outcome == Outcome.Skipped) return Missed(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
+        if (OverlapStreak.Describe(job.Last) is { } streak) return FromMissedRun(job, MissReason.Hung, streak, job.Last[0].At) with { StatusText = "overlapping" };
+        if (RunFailure.FindLatestConclusive(job.Last) is not { Outcome: not Outcome.Succeeded } last) return null;
+        if (last.Outcome == Outcome.Skipped) return FromMissedRun(job, StoredReason.Classify(last.Reason), last.Reason, last.At);
         if (job.ConsecutiveFailures < job.Definition.Alerts.AfterFailures) return null;
-        var failed = OfAlert(job, last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed, last.Reason, last.At);
-        return last.Outcome == Outcome.TimedOut ? failed with { What = "timed out" } : failed;
+        var failed = FromAlert(job, last.Outcome == Outcome.Lost ? AlertKind.Lost : AlertKind.Failed, last.Reason, last.At);
+        return last.Outcome == Outcome.TimedOut ? failed with { StatusText = "timed out" } : failed;
     }
 
     // A missing node, a missing upstream job and a slow run stay warnings, as in released versions.
-    private static FailingJob Blocked(JobView job, JobProblem problem)
+    private static FailingJob FromBlocker(JobView job, JobProblem problem)
     {
         var (check, severity, what) = problem.Reason switch
         {
@@ -75,17 +75,17 @@ public static class JobFindings
             _ => ("work", Severity.Critical, "cannot run"),
         };
         var finding = new Finding(check, problem.Reason.Code(), severity, problem.Cause, problem.Reason.Remedy(job.Definition.Name.Value));
-        return Failing(job, what, finding, problem.Since);
+        return CreateFailingJob(job, what, finding, problem.Since);
     }
 
-    private static FailingJob Missed(JobView job, MissReason reason, string cause, DateTimeOffset at)
+    private static FailingJob FromMissedRun(JobView job, MissReason reason, string cause, DateTimeOffset at)
     {
         // The condition itself is over, or the job would be blocked.
         var remedy = (reason is MissReason.LineInactive or MissReason.NoNode ? MissReason.Misfire : reason).Remedy(job.Definition.Name.Value);
-        return Failing(job, "did not run", new Finding("work", reason.Code(), Severity.Warning, cause, remedy), at);
+        return CreateFailingJob(job, "did not run", new Finding("work", reason.Code(), Severity.Warning, cause, remedy), at);
     }
 
-    private static FailingJob OfAlert(JobView job, AlertKind kind, string cause, DateTimeOffset? at)
+    private static FailingJob FromAlert(JobView job, AlertKind kind, string cause, DateTimeOffset? at)
     {
         var name = job.Definition.Name;
         var (check, what, remedy) = kind switch
@@ -97,12 +97,12 @@ public static class JobFindings
             AlertKind.TooShort => (RunsCheck, "finished too quickly", $"Read 'dcron logs {name}'."),
             _ => (RunsCheck, kind == AlertKind.Lost ? "lost" : "failed", $"Read 'dcron logs {name}', correct the cause, and run the job again."),
         };
-        return Failing(job, what, new Finding(check, kind.Word(), Severity.Warning, cause, remedy), at);
+        return CreateFailingJob(job, what, new Finding(check, kind.ToName(), Severity.Warning, cause, remedy), at);
     }
 
-    private static FailingJob Failing(JobView job, string what, Finding finding, DateTimeOffset? since) =>
-        new(job, what, finding.OfJob(job.Definition.Name) with { Cause = StoredReason.Display(finding.Cause), Since = since });
+    private static FailingJob CreateFailingJob(JobView job, string what, Finding finding, DateTimeOffset? since) =>
+        new(job, what, finding.ForJob(job.Definition.Name) with { Cause = StoredReason.Display(finding.Cause), Since = since });
 
-    private static int Rank(AlertKind kind) =>
+    private static int AlertPriority(AlertKind kind) =>
         kind switch { AlertKind.Failed or AlertKind.Lost => 0, AlertKind.TooLong => 1, AlertKind.NoNode or AlertKind.Skipped => 2, _ => 3 };
 }

@@ -4,8 +4,8 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Core.Findings;
 
-/// <param name="What">A short status, such as <c>timed out</c>.</param>
-public sealed record FailingJob(JobView Job, string What, Finding Finding)
+/// <param name="StatusText">A short status, such as <c>timed out</c>.</param>
+public sealed record FailingJob(JobView Job, string StatusText, Finding Finding)
 {
     /// <summary>Whether the job ran, as opposed to missing a due time.</summary>
     public bool HasRun => Finding.Check == JobFindings.RunsCheck;
@@ -18,9 +18,9 @@ public sealed record FailingJob(JobView Job, string What, Finding Finding)
 /// <param name="Failing">Jobs that ran come before jobs that could not run. Within each group, the most recent is first.</param>
 public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob> Failing)
 {
-    public int Well => Total - Paused - Failing.Length;
+    public int Healthy => Total - Paused - Failing.Length;
 
-    public static JobsHealth Of(IEnumerable<JobView> jobs, JobBlockers blockers)
+    public static JobsHealth Evaluate(IEnumerable<JobView> jobs, JobBlockers blockers)
     {
         var (total, paused, failing) = (0, 0, new List<FailingJob>());
         foreach (var job in jobs)
@@ -28,7 +28,7 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
             total++;
             var blocker = blockers.Find(job);
             if (JobFindings.IsStoppedOnPurpose(job, blocker)) paused++;
-            else if (JobFindings.Of(job, blocker) is { } problem) failing.Add(problem);
+            else if (JobFindings.Evaluate(job, blocker) is { } problem) failing.Add(problem);
         }
 
         return new JobsHealth(total, paused, [.. failing.OrderBy(job => (!job.HasRun, job.IsUnreported)).ThenByDescending(job => job.Finding.Since)]);

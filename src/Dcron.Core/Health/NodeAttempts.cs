@@ -13,11 +13,11 @@ public sealed record NodeAttempts(ImmutableArray<AttemptView> Items, int Running
 
     public bool IsEmpty => Running + Queued + Armed == 0;
 
-    /// <param name="most">The maximum number of attempts to list. The counts include all of them.</param>
-    public static NodeAttempts Of(IEnumerable<AttemptView> attempts, int most)
+    /// <param name="maxListed">The maximum number of attempts to list. The counts include all of them.</param>
+    public static NodeAttempts FromAttempts(IEnumerable<AttemptView> attempts, int maxListed)
     {
         var all = attempts.ToList();
-        return new NodeAttempts([.. all.Take(most)], Count(AttemptState.Running), Count(AttemptState.Queued), Count(AttemptState.Armed));
+        return new NodeAttempts([.. all.Take(maxListed)], Count(AttemptState.Running), Count(AttemptState.Queued), Count(AttemptState.Armed));
 
         int Count(AttemptState state) => all.Count(a => a.State == state);
     }

@@ -8,7 +8,7 @@ namespace Dcron.Core.Health;
 /// </summary>
 public static class NodeFaults
 {
-    public static bool Is(AttemptResult result) => result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason);
+    public static bool IsNodeFault(AttemptResult result) => result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason);
 
     /// <summary>The reason of a node fault, without its prefix.</summary>
     internal static string Describe(AttemptResult result) => StoredReason.Display(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');

@@ -17,7 +17,7 @@ public interface IOutcomeContext
     DateTimeOffset? FirstUnsettled(JobState job);
 
     /// <summary>Null if no start was reported.</summary>
-    DateTimeOffset? StartOf(AttemptId attempt);
+    DateTimeOffset? FindStartTime(AttemptId attempt);
 
     /// <summary>False if the node is gone or drained. That is reported for the node, if at all, and not for its jobs.</summary>
     bool IsWorking(string node);
@@ -25,7 +25,7 @@ public interface IOutcomeContext
     /// <summary>Whether the node's queue for slots is moving, and has not yet passed an attempt that became ready at this time.</summary>
     bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready);
 
-    bool IsLimited(JobDefinition job);
+    bool HasConcurrencyLimit(JobDefinition job);
 
     /// <summary>How long a due time may wait for an eligible node before it is skipped; zero if there is one.</summary>
     TimeSpan NodeGrace(JobState job);
@@ -50,36 +50,36 @@ public static class OutcomeCheck
     /// <returns>Null if every due time is accounted for, or the job is not supposed to run.</returns>
     public static JobProblem? Find(JobState job, IOutcomeContext context, TimeSpan late)
     {
-        if (job is not { Pause: null, Deleted: false } || (job.Definition.IsLocal && !context.IsWorking(NodeOf(job)))) return null;
+        if (job is not { Pause: null, Deleted: false } || (job.Definition.IsLocal && !context.IsWorking(GetCrontabNode(job)))) return null;
         if (job.Definition.Crontab is not null && context.WhyInactive(job) is { } why) return new(MissReason.LineInactive, why);
         var cutoff = context.Now - late;
-        return ClockSetBack(job, context) ?? StuckRun(job, context, cutoff) ?? MissingRecord(job, context, cutoff);
+        return CheckClockSetBack(job, context) ?? CheckStuckRuns(job, context, cutoff) ?? CheckMissingRecord(job, context, cutoff);
     }
 
-    private static JobProblem? ClockSetBack(JobState job, IOutcomeContext context)
+    private static JobProblem? CheckClockSetBack(JobState job, IOutcomeContext context)
     {
-        var until = job.Definition.IsLocal ? context.SuspendedUntil(NodeOf(job)) : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor : null;
-        if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsTaken(due)) return null;
+        var until = job.Definition.IsLocal ? context.SuspendedUntil(GetCrontabNode(job)) : ClockResets.IsAhead(job.Cursor, context.Horizon) ? job.Cursor : null;
+        if (until is null || job.Definition.NextDue(context.Now) is not { } due || due > until || job.IsPlanned(due)) return null;
         return new(MissReason.ClockSetBack, $"the clock was set back, so the job does not run before {Instants.Text(until.Value)}");
     }
 
-    private static JobProblem? StuckRun(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    private static JobProblem? CheckStuckRuns(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
         JobProblem? waiting = null;
         foreach (var open in job.Open)
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.IsOver || attempt.StartAt > cutoff) continue;
-                if (context.StartOf(attempt.Id) is not { } started) waiting ??= NotStarted(job, open, attempt, context, cutoff);
-                else if (started <= cutoff && IsHung(job, started, context.Now)) return Hung(started);
+                if (attempt.IsFinished || attempt.StartAt > cutoff) continue;
+                if (context.FindStartTime(attempt.Id) is not { } started) waiting ??= CheckNotStarted(job, open, attempt, context, cutoff);
+                else if (started <= cutoff && IsHung(job, started, context.Now)) return CreateHungProblem(started);
             }
         }
 
         return waiting;
     }
 
-    private static JobProblem Hung(DateTimeOffset started) =>
+    private static JobProblem CreateHungProblem(DateTimeOffset started) =>
         new(MissReason.Hung, $"the run that started at {Instants.Text(started)} has not finished, and holds back later runs") { Since = started };
 
     private static bool IsHung(JobState job, DateTimeOffset started, DateTimeOffset now)
@@ -87,23 +87,23 @@ public static class OutcomeCheck
         var holdsBack = job.Definition.Cooldown > TimeSpan.Zero
             ? now - started > CooldownFactor * job.Counters.Durations.Longest
             : job.Definition.Overlap != OverlapPolicy.Allow;
-        return holdsBack && DueTimes.AreOutlasted(job.Definition, started, now);
+        return holdsBack && DueTimes.HaveThreePassed(job.Definition, started, now);
     }
 
-    private static JobProblem? NotStarted(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context, DateTimeOffset cutoff)
+    private static JobProblem? CheckNotStarted(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context, DateTimeOffset cutoff)
     {
         var placed = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         // A run that a later one has overtaken cannot be waiting for its turn.
         var isOvertaken = attempt.Phase != AttemptPhase.Unplaced && (job.StartedThrough > placed || IsLaterRunRunning(job, open, attempt, context));
         var before = job.Last.RemoveAll(end => end.Execution.Due > open.Due && string.IsNullOrEmpty(end.Execution.Suffix));
-        var ready = isOvertaken ? placed : PendingPlacement.TurnAt(job.Definition, before, asked: null, placed) ?? placed;
+        var ready = isOvertaken ? placed : PendingPlacement.GetUnblockedTime(job.Definition, before, asked: null, placed) ?? placed;
         if (ready > cutoff || (!isOvertaken && WaitsForEarlierRun(job, open, attempt, context))) return null;
 
         // A concurrency limit, the job's wait for a node and a busy executor are intentional delays, like an overlap.
-        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.Of(job.Definition.Work), ready);
-        if (isQueued && !DueTimes.AreOutlasted(job.Definition, ready, context.Now)) return null;
+        var isQueued = attempt.Phase == AttemptPhase.Unplaced || context.IsInQueue(attempt.Id.Node, SlotPools.ForWork(job.Definition.Work), ready);
+        if (isQueued && !DueTimes.HaveThreePassed(job.Definition, ready, context.Now)) return null;
         var why = context.WhyWaiting(job, open, attempt) is { Length: > 0 } known ? known : $"node {attempt.Id.Node} has not reported a start";
-        var waitsForLimit = attempt.Phase == AttemptPhase.Unplaced && context.IsLimited(job.Definition) && context.NodeGrace(job) == TimeSpan.Zero;
+        var waitsForLimit = attempt.Phase == AttemptPhase.Unplaced && context.HasConcurrencyLimit(job.Definition) && context.NodeGrace(job) == TimeSpan.Zero;
         var reason = waitsForLimit ? MissReason.LimitFull : MissReason.NotStarted;
         return new(reason, $"the run due at {Instants.Text(open.Due)} has not started: {why}") { Since = ready };
     }
@@ -123,28 +123,28 @@ public static class OutcomeCheck
             candidate.On == attempt.On && candidate.Id.Number == 1 && candidate.StartAt > attempt.StartAt && candidate.PlannedAt > attempt.PlannedAt;
     }
 
-    private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.StartOf(one.Id) is not null);
+    private static bool IsRunning(OpenExecution open, IOutcomeContext context) => open.Attempts.Any(one => context.FindStartTime(one.Id) is not null);
 
     // Such a wait is not a problem, because the earlier run is checked separately.
     private static bool WaitsForEarlierRun(JobState job, OpenExecution open, OpenAttempt attempt, IOutcomeContext context)
     {
-        if (OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null) return true;
+        if (OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null) return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced) return false;
 
         return job.Open.Any(other => other.Id != open.Id && IsRunning(other, context));
     }
 
-    private static JobProblem? MissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
+    private static JobProblem? CheckMissingRecord(JobState job, IOutcomeContext context, DateTimeOffset cutoff)
     {
         if (job.Cursor >= cutoff || context.FirstUnsettled(job) is not { } due || due > cutoff) return null;
         var time = Instants.Text(due);
-        if (job.Definition.IsLocal) return new(MissReason.Unreported, $"node {NodeOf(job)} has not reported the runs due since {time}") { Since = due };
-        if (job.Definition.StartOf(due) + context.NodeGrace(job) > cutoff) return null;
+        if (job.Definition.IsLocal) return new(MissReason.Unreported, $"node {GetCrontabNode(job)} has not reported the runs due since {time}") { Since = due };
+        if (job.Definition.GetPlannedStart(due) + context.NodeGrace(job) > cutoff) return null;
         var revoked = job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => attempt.Phase == AttemptPhase.Revoking);
         return revoked is null
             ? new(MissReason.NoRecord, $"the run due at {time} was neither started nor skipped") { Since = due }
             : new(MissReason.NotStarted, $"the run due at {time} has not started: node {revoked.Id.Node} has not confirmed a change") { Since = due };
     }
 
-    private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
+    private static string GetCrontabNode(JobState job) => job.Definition.Crontab!.Nodes[0];
 }

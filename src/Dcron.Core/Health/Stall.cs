@@ -14,7 +14,7 @@ public sealed record Stall(string Node, string Cause, DateTimeOffset Since, stri
     /// <summary>False if the stall affects only individual jobs, while the node's other jobs run.</summary>
     public bool StopsNode => Cause != StallCauses.JobQuarantined;
 
-    public string Remedy => StallCauses.RemedyOf(Cause);
+    public string Remedy => StallCauses.GetRemedy(Cause);
 
     /// <summary>The same sentence for the log, alerts, the web UI and the command line.</summary>
     public string Summary => $"Node {Node} is stalled ({Cause}): {Detail}" + (Jobs.IsEmpty ? "" : $". Jobs: {string.Join(", ", Jobs)}");

@@ -26,7 +26,7 @@ public static class StallCauses
     ];
 
     /// <summary>The next step for an operator.</summary>
-    public static string RemedyOf(string cause) => cause switch
+    public static string GetRemedy(string cause) => cause switch
     {
         PartitionStuck => "Check the store and the log of this node. If the store is healthy, restart the node.",
         Unresponsive => "Check that the node is running and reachable. If it is, restart it.",

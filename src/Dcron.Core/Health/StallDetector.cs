@@ -23,19 +23,19 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
     /// <summary>The executors to probe before the next evaluation: those with a symptom, then those with long-running work in rotation.</summary>
     public IReadOnlyList<string> NodesToProbe { get; private set; } = [];
 
-    public void Note(int partition, WorkSample sample) => samples[partition] = sample;
+    public void RecordSample(int partition, WorkSample sample) => samples[partition] = sample;
 
-    public void Note(IEnumerable<NodeView> all) => nodes = all.DistinctBy(node => node.Name).ToDictionary(node => node.Name);
+    public void RecordNodes(IEnumerable<NodeView> all) => nodes = all.DistinctBy(node => node.Name).ToDictionary(node => node.Name);
 
-    public void Note(string node, ExecutorProbe probe) => probes[node] = probe;
+    public void RecordProbe(string node, ExecutorProbe probe) => probes[node] = probe;
 
     public StallReport Evaluate(DateTimeOffset now)
     {
-        var silent = Enumerable.Range(0, partitions).Where(index => (now - (samples[index]?.At ?? startedAt)).Duration() >= times.Late).ToList();
-        var evidence = Gather([.. samples.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()], silent);
+        var silent = Enumerable.Range(0, partitions).Where(index => (now - (samples[index]?.At ?? startedAt)).Duration() >= times.LateThreshold).ToList();
+        var evidence = GatherEvidence([.. samples.Where((_, index) => !silent.Contains(index)).OfType<WorkSample>()], silent);
 
-        symptoms = evidence.Select(node => StallRules.Diagnose(node, times, now)).OfType<Stall>().Select(Continued).ToDictionary(found => found.Node);
-        var lasting = symptoms.Values.Where(found => now - found.Since >= times.Hold || stalls.ContainsKey(found.Node));
+        symptoms = evidence.Select(node => StallRules.Diagnose(node, times, now)).OfType<Stall>().Select(KeepOriginalStartTime).ToDictionary(found => found.Node);
+        var lasting = symptoms.Values.Where(found => now - found.Since >= times.ConfirmationPeriod || stalls.ContainsKey(found.Node));
         // The evidence for a stall may be in a partition that does not answer, so none ends until all do.
         stalls = (silent.Count == 0 ? lasting : lasting.UnionBy(stalls.Values, stall => stall.Node)).ToDictionary(stall => stall.Node);
 
@@ -45,19 +45,19 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
             IsSettled: (now - startedAt).Duration() >= 2 * times.StallAfter);
 
         // The cause may change while the node stays stalled.
-        Stall Continued(Stall found) =>
+        Stall KeepOriginalStartTime(Stall found) =>
             (symptoms.GetValueOrDefault(found.Node) ?? stalls.GetValueOrDefault(found.Node)) is { } before && before.Since < now
                 ? found with { Since = before.Since }
                 : found;
     }
 
-    private List<NodeEvidence> Gather(List<WorkSample> fresh, List<int> silent)
+    private List<NodeEvidence> GatherEvidence(List<WorkSample> fresh, List<int> silent)
     {
         var items = fresh.SelectMany(sample => sample.Items).ToLookup(item => item.Node);
         var misses = fresh.SelectMany(sample => sample.Misses).ToLookup(miss => miss.Node ?? schedulerNode);
         var refusing = nodes.Values
             .Where(node => node is { Status: "up", Drain: null } && node.Roles.Contains(NodeRoles.Executor))
-            .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.Accepting.Contains(node.Name)))
+            .Where(node => fresh.Count > 0 && !fresh.Exists(sample => sample.AcceptingNodes.Contains(node.Name)))
             .Select(node => node.Name).ToHashSet();
         var names = items.Select(group => group.Key).Union(misses.Select(group => group.Key)).Union(refusing).Union([schedulerNode]);
         return
@@ -66,7 +66,7 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
             {
                 RefusesWork = refusing.Contains(name),
                 MovingQueues = [.. Enum.GetValues<SlotPool>().Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool))))],
-                LastProcess = fresh.Max(sample => sample.LastProcess.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null),
+                LastProcessStart = fresh.Max(sample => sample.LastProcessStarts.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null),
                 Misses = misses[name].ToLookup(miss => miss.Reason, miss => miss.Job),
                 View = nodes.GetValueOrDefault(name),
                 Probe = probes.GetValueOrDefault(name),

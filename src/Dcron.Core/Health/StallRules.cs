@@ -16,7 +16,7 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     public bool RefusesWork { get; init; }
 
     public IReadOnlyList<SlotPool> MovingQueues { get; init; } = [];
-    public DateTimeOffset? LastProcess { get; init; }
+    public DateTimeOffset? LastProcessStart { get; init; }
     public NodeView? View { get; init; }
     public ExecutorProbe? Probe { get; init; }
 
@@ -28,103 +28,103 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
 
     public ILookup<MissReason, JobId> Misses { get; init; } = Array.Empty<JobId>().ToLookup(_ => MissReason.Unclassified);
 
-    public List<WorkItem> In(params WorkState[] states) => [.. Items.Where(item => states.Contains(item.State))];
+    public List<WorkItem> ItemsInState(params WorkState[] states) => [.. Items.Where(item => states.Contains(item.State))];
 
-    public NodeEvidence Of(SlotPool pool) =>
+    public NodeEvidence ForPool(SlotPool pool) =>
         this with { Items = [.. Items.Where(item => item.Pool == pool)], MovingQueues = [.. MovingQueues.Where(moving => moving == pool)] };
 }
 
 /// <summary>Diagnoses one node. Observed results determine whether it has a symptom, and its own reports only identify the cause.</summary>
 internal static class StallRules
 {
-    private const int MaxReason = 200;
+    private const int MaxReasonLength = 200;
 
     /// <summary>Null if the node is idle or making progress. Root causes are checked before their effects.</summary>
     public static Stall? Diagnose(NodeEvidence node, StallTimes times, DateTimeOffset now)
     {
-        var found = StuckPartitions(node) ?? Missed(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, "the clock was set back, so jobs are suspended")
-            ?? Unresponsive(node) ?? MissingResults(node, times) ?? Overruns(node) ?? BlockedQueue(node) ?? FailedStarts(node) ?? RefusedWork(node)
-            ?? Missed(node, MissReason.NoRecord, StallCauses.NotPlanning, "the scheduler neither starts nor skips due times")
-            ?? Missed(node, MissReason.Unreported, StallCauses.ResultsMissing, "it is connected, but does not report the runs of its crontab lines")
-            ?? Quarantined(node);
-        return found is null ? null : new Stall(node.Node, found.Cause, now, found.Detail, Busiest(found.Jobs));
+        var found = CheckStuckPartitions(node) ?? CheckMisses(node, MissReason.ClockSetBack, StallCauses.ClockSetBack, "the clock was set back, so jobs are suspended")
+            ?? CheckUnresponsive(node) ?? CheckMissingResults(node, times) ?? CheckOverruns(node) ?? CheckBlockedQueues(node) ?? CheckFailedStarts(node) ?? CheckRefusedWork(node)
+            ?? CheckMisses(node, MissReason.NoRecord, StallCauses.NotPlanning, "the scheduler neither starts nor skips due times")
+            ?? CheckMisses(node, MissReason.Unreported, StallCauses.ResultsMissing, "it is connected, but does not report the runs of its crontab lines")
+            ?? CheckQuarantined(node);
+        return found is null ? null : new Stall(node.Node, found.Cause, now, found.Detail, TopJobsByAttempts(found.Jobs));
     }
 
-    private static Symptom? Missed(NodeEvidence node, MissReason reason, string cause, string detail) =>
+    private static Symptom? CheckMisses(NodeEvidence node, MissReason reason, string cause, string detail) =>
         node.Misses.Contains(reason) ? new(cause, detail, node.Misses[reason]) : null;
 
-    private static Symptom? StuckPartitions(NodeEvidence node) => node.SilentPartitions.Count == 0 ? null : new(
+    private static Symptom? CheckStuckPartitions(NodeEvidence node) => node.SilentPartitions.Count == 0 ? null : new(
         StallCauses.PartitionStuck,
-        $"the scheduler is not planning the jobs of partition {NameList.Some([.. node.SilentPartitions.Select(index => $"{index}")])}",
+        $"the scheduler is not planning the jobs of partition {NameList.Summarize([.. node.SilentPartitions.Select(index => $"{index}")])}",
         []);
 
-    private static Symptom? Unresponsive(NodeEvidence node)
+    private static Symptom? CheckUnresponsive(NodeEvidence node)
     {
         if (node.Probe is not { Answer: null }) return null;
-        var (waiting, running) = (node.In(WorkState.Waiting), node.In(WorkState.Running, WorkState.Overrun));
+        var (waiting, running) = (node.ItemsInState(WorkState.Waiting), node.ItemsInState(WorkState.Running, WorkState.Overrun));
         if (waiting.Count + running.Count == 0 && !node.RefusesWork) return null;
         return new(
             StallCauses.Unresponsive,
-            $"its executor does not respond, with {Attempts(waiting.Count)} overdue and {running.Count} running",
-            JobsOf(waiting.Concat(running)));
+            $"its executor does not respond, with {FormatAttemptCount(waiting.Count)} overdue and {running.Count} running",
+            SelectJobs(waiting.Concat(running)));
     }
 
-    private static Symptom? MissingResults(NodeEvidence node, StallTimes times)
+    private static Symptom? CheckMissingResults(NodeEvidence node, StallTimes times)
     {
         if (node.Probe is not { Answer: { } answer } probe) return null;
-        var expected = node.In(WorkState.Running, WorkState.Overrun).FindAll(item => item.Since <= probe.At - times.Late);
+        var expected = node.ItemsInState(WorkState.Running, WorkState.Overrun).FindAll(item => item.Since <= probe.At - times.LateThreshold);
         return expected.Count <= answer.Running
             ? null
-            : new(StallCauses.ResultsMissing, $"{Attempts(expected.Count - answer.Running)} ended without a result reaching the scheduler", JobsOf(expected));
+            : new(StallCauses.ResultsMissing, $"{FormatAttemptCount(expected.Count - answer.Running)} ended without a result reaching the scheduler", SelectJobs(expected));
     }
 
-    private static Symptom? Overruns(NodeEvidence node) => node.In(WorkState.Overrun) is { Count: > 0 } overrun
-        ? new(StallCauses.TimeoutOverrun, $"{Attempts(overrun.Count)} still running after the timeout and the kill grace", JobsOf(overrun))
+    private static Symptom? CheckOverruns(NodeEvidence node) => node.ItemsInState(WorkState.Overrun) is { Count: > 0 } overrun
+        ? new(StallCauses.TimeoutOverrun, $"{FormatAttemptCount(overrun.Count)} still running after the timeout and the kill grace", SelectJobs(overrun))
         : null;
 
     // Each pool has its own queue, so requests that keep starting must not hide commands that do not.
-    private static Symptom? BlockedQueue(NodeEvidence node) => node.View is { MaxRequests: > 0 } view
-        ? BlockedQueue(node.Of(SlotPool.Commands), "slot", view.Running - view.RunningRequests, view.MaxRunning)
-            ?? BlockedQueue(node.Of(SlotPool.Requests), "request slot", view.RunningRequests, view.MaxRequests)
-        : BlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
+    private static Symptom? CheckBlockedQueues(NodeEvidence node) => node.View is { MaxRequests: > 0 } view
+        ? CheckBlockedQueue(node.ForPool(SlotPool.Commands), "slot", view.Running - view.RunningRequests, view.MaxRunning)
+            ?? CheckBlockedQueue(node.ForPool(SlotPool.Requests), "request slot", view.RunningRequests, view.MaxRequests)
+        : CheckBlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
 
-    private static Symptom? BlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
+    private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
-        if (node.MovingQueues.Count > 0 || node.In(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
-        var (overdue, holders) = ($"{Attempts(waiting.Count)} overdue", node.In(WorkState.Running));
-        if (node.Probe?.Answer is not { } answer) return new(StallCauses.NotStarting, overdue, JobsOf(waiting));
+        if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
+        var (overdue, holders) = ($"{FormatAttemptCount(waiting.Count)} overdue", node.ItemsInState(WorkState.Running));
+        if (node.Probe?.Answer is not { } answer) return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
 
         var isFull = running >= limit;
         if (!isFull && answer.Queued < waiting.Count)
-            return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", JobsOf(waiting));
+            return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", SelectJobs(waiting));
 
         // An executor withholds its last slots from jobs that already hold many.
-        var hasUsedShare = holders.Count > 0 && (2L * running >= limit || JobsOf(holders).Intersect(JobsOf(waiting)).Any());
+        var hasUsedShare = holders.Count > 0 && (2L * running >= limit || SelectJobs(holders).Intersect(SelectJobs(waiting)).Any());
         var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
         return isFull || hasUsedShare
-            ? new(StallCauses.SlotsFull, $"{overdue} and waiting for a free {slot}, {inUse}", JobsOf(holders.Count > 0 ? holders : waiting))
-            : new(StallCauses.NotStarting, $"{overdue}, although the executor has the orders and free slots", JobsOf(waiting));
+            ? new(StallCauses.SlotsFull, $"{overdue} and waiting for a free {slot}, {inUse}", SelectJobs(holders.Count > 0 ? holders : waiting))
+            : new(StallCauses.NotStarting, $"{overdue}, although the executor has the orders and free slots", SelectJobs(waiting));
     }
 
     // A process that started later shows that the node works again, whichever job it belonged to.
-    private static Symptom? FailedStarts(NodeEvidence node) =>
-        node.In(WorkState.FailedToStart).FindAll(item => !(node.LastProcess > item.Since)) is { Count: > 0 } failed
-            ? new(StallCauses.StartFailures, $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReason)}", JobsOf(failed))
+    private static Symptom? CheckFailedStarts(NodeEvidence node) =>
+        node.ItemsInState(WorkState.FailedToStart).FindAll(item => !(node.LastProcessStart > item.Since)) is { Count: > 0 } failed
+            ? new(StallCauses.StartFailures, $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReasonLength)}", SelectJobs(failed))
             : null;
 
     // A node that is shutting down also refuses work, but only for as long as its attempts run.
-    private static Symptom? RefusedWork(NodeEvidence node) => node is { RefusesWork: true, Probe.Answer.Running: 0 }
+    private static Symptom? CheckRefusedWork(NodeEvidence node) => node is { RefusesWork: true, Probe.Answer.Running: 0 }
         ? new(StallCauses.NoWorkAccepted, "it is up and not drained, but its executor accepts no work", [])
         : null;
 
-    private static Symptom? Quarantined(NodeEvidence node) =>
+    private static Symptom? CheckQuarantined(NodeEvidence node) =>
         node.Quarantined.Count == 0 ? null : new(StallCauses.JobQuarantined, "the scheduler stopped planning jobs after an internal error", node.Quarantined);
 
-    private static string Attempts(int count) => count == 1 ? "1 attempt" : $"{count} attempts";
+    private static string FormatAttemptCount(int count) => count == 1 ? "1 attempt" : $"{count} attempts";
 
-    private static IEnumerable<JobId> JobsOf(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
+    private static IEnumerable<JobId> SelectJobs(IEnumerable<WorkItem> items) => items.Select(item => item.Job);
 
-    private static ImmutableArray<JobId> Busiest(IEnumerable<JobId> jobs) =>
+    private static ImmutableArray<JobId> TopJobsByAttempts(IEnumerable<JobId> jobs) =>
         [.. jobs.CountBy(job => job).OrderByDescending(job => job.Value).ThenBy(job => job.Key).Take(Stall.MaxJobs).Select(job => job.Key)];
 
     /// <param name="Jobs">A job appears once for each of its attempts.</param>

@@ -6,17 +6,17 @@ namespace Dcron.Core.Health;
 /// <summary>What one partition knows about the progress of its jobs' work.</summary>
 public sealed record WorkSample(DateTimeOffset At)
 {
-    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.Late"/>, and failed starts.</summary>
+    /// <summary>Attempts that have been in their state for at least <see cref="StallTimes.LateThreshold"/>, and failed starts.</summary>
     public ImmutableArray<WorkItem> Items { get; init; } = [];
 
     /// <summary>The nodes on which the partition can place work.</summary>
-    public ImmutableHashSet<string> Accepting { get; init; } = [];
+    public ImmutableHashSet<string> AcceptingNodes { get; init; } = [];
 
     /// <summary>The nodes that recently started an attempt which had been waiting, with the kind of its work.</summary>
     public ImmutableHashSet<(string Node, SlotPool Pool)> MovingQueues { get; init; } = [];
 
     /// <summary>When each node last started a process, by its own clock.</summary>
-    public ImmutableDictionary<string, DateTimeOffset> LastProcess { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
+    public ImmutableDictionary<string, DateTimeOffset> LastProcessStarts { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
 
     public ImmutableArray<JobId> Quarantined { get; init; } = [];
 

@@ -33,11 +33,11 @@ public sealed class WorkSampler(StallTimes times)
     private Dictionary<AttemptId, (SlotPool Pool, DateTimeOffset Ready)> queued = [];
 
     /// <summary>A sample needs only the jobs with an attempt that was to start by this instant, or that is being revoked.</summary>
-    /// <remarks>The cutoff is more recent than <see cref="StallTimes.Late"/>, so that an attempt is seen as queued before it becomes a symptom.</remarks>
-    public DateTimeOffset Cutoff(DateTimeOffset now) => now - (times.Late / 2);
+    /// <remarks>The cutoff is more recent than <see cref="StallTimes.LateThreshold"/>, so that an attempt is seen as queued before it becomes a symptom.</remarks>
+    public DateTimeOffset Cutoff(DateTimeOffset now) => now - (times.LateThreshold / 2);
 
     /// <summary>Called for every attempt, so it does almost nothing for work that is on time.</summary>
-    public void Note(Incarnation on, Report report, DateTimeOffset now)
+    public void RecordReport(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
         if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id, out var left))
@@ -49,14 +49,14 @@ public sealed class WorkSampler(StallTimes times)
         if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result }) return;
 
         var job = id.Execution.Job;
-        if (NodeFaults.Is(result)) failedStarts[(on, job)] = new WorkItem(id.Node, job, WorkState.FailedToStart, startedAt, NodeFaults.Describe(result));
+        if (NodeFaults.IsNodeFault(result)) failedStarts[(on, job)] = new WorkItem(id.Node, job, WorkState.FailedToStart, startedAt, NodeFaults.Describe(result));
         else if (failedStarts.Count > 0) failedStarts.Remove((on, job));
-        if (result.Usage is not null) NoteProcess(id.Node, startedAt);
+        if (result.Usage is not null) RecordProcessStart(id.Node, startedAt);
     }
 
     /// <inheritdoc cref="IOutcomeContext.IsInQueue"/>
     public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) =>
-        queueMoved.TryGetValue((node, pool), out var moved) && moved.LatestReady <= ready + times.Late;
+        queueMoved.TryGetValue((node, pool), out var moved) && moved.LatestReady <= ready + times.LateThreshold;
 
     public WorkSample Sample(IEnumerable<JobState> jobs, SampleContext context)
     {
@@ -66,37 +66,37 @@ public sealed class WorkSampler(StallTimes times)
         foreach (var job in jobs)
             foreach (var open in job.Open)
                 foreach (var attempt in open.Attempts)
-                    if (ItemOf(job, open, attempt, context) is { } item) items.Add(item with { Pool = SlotPools.Of(job.Definition.Work) });
+                    if (ToWorkItem(job, open, attempt, context) is { } item) items.Add(item with { Pool = SlotPools.ForWork(job.Definition.Work) });
 
         var accepting = context.Nodes.Select(node => node.Name).ToImmutableHashSet();
         Prune(context, accepting);
         return new WorkSample(context.Now)
         {
             Items = [.. items, .. failedStarts.Values],
-            Accepting = accepting,
+            AcceptingNodes = accepting,
             MovingQueues = [.. queueMoved.Keys],
-            LastProcess = lastProcess.ToImmutableDictionary(),
+            LastProcessStarts = lastProcess.ToImmutableDictionary(),
         };
     }
 
     // Work under a cluster or label limit, and work without a node, is unplaced and so never counts.
-    private WorkItem? ItemOf(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
+    private WorkItem? ToWorkItem(JobState job, OpenExecution open, OpenAttempt attempt, SampleContext context)
     {
         if (attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) return null;
         var cutoff = Cutoff(context.Now);
         if ((attempt.Phase == AttemptPhase.Armed && attempt.StartAt > cutoff) || context.IsInDoubt(attempt.On)) return null;
 
-        var late = context.Now - times.Late;
+        var late = context.Now - times.LateThreshold;
         if (context.Started.TryGetValue(attempt.Id, out var startedAt))
         {
             if (startedAt > late) return null;
-            if (job.Definition.Work is ShellWork) NoteProcess(attempt.Id.Node, startedAt);
+            if (job.Definition.Work is ShellWork) RecordProcessStart(attempt.Id.Node, startedAt);
             return new WorkItem(attempt.Id.Node, job.Name, IsOverrun(job, open, late - startedAt) ? WorkState.Overrun : WorkState.Running, startedAt);
         }
 
         if (ReadyAt(job, open, attempt, context) is not { } ready) return null;
         var since = Instants.Later(ready, context.Since);
-        if (since <= cutoff) queued[attempt.Id] = (SlotPools.Of(job.Definition.Work), ready);
+        if (since <= cutoff) queued[attempt.Id] = (SlotPools.ForWork(job.Definition.Work), ready);
         return since <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, since) : null;
     }
 
@@ -116,12 +116,12 @@ public sealed class WorkSampler(StallTimes times)
 
         var ready = Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
         if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced) return ready;
-        var waitsForTurn = OverlapRules.WhyItWaits(job, open, attempt, context.Now) is not null
+        var waitsForTurn = OverlapRules.WhyWaiting(job, open, attempt, context.Now) is not null
             || job.Open.Any(other => other.Id != open.Id && other.Attempts.Any(a => context.Started.ContainsKey(a.Id)));
-        return waitsForTurn ? null : PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, ready) ?? ready;
+        return waitsForTurn ? null : PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, ready) ?? ready;
     }
 
-    private void NoteProcess(string node, DateTimeOffset startedAt)
+    private void RecordProcessStart(string node, DateTimeOffset startedAt)
     {
         if (!lastProcess.TryGetValue(node, out var known) || known < startedAt) lastProcess[node] = startedAt;
     }
@@ -130,7 +130,7 @@ public sealed class WorkSampler(StallTimes times)
     private void Prune(SampleContext context, ImmutableHashSet<string> accepting)
     {
         foreach (var (queue, moved) in queueMoved)
-            if ((context.Now - moved.At).Duration() > times.Late) queueMoved.Remove(queue);
+            if ((context.Now - moved.At).Duration() > times.LateThreshold) queueMoved.Remove(queue);
         foreach (var node in lastProcess.Keys)
             if (!accepting.Contains(node)) lastProcess.Remove(node);
         foreach (var key in failedStarts.Keys)

@@ -20,94 +20,94 @@ public static class Accounting
     /// <param name="candidates">Null to omit candidate nodes.</param>
     /// <param name="scheduled">The due times that get an entry even without a record. Null for all due times of the current schedule.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="MaxEntries"/>.</exception>
-    public static ImmutableArray<AccountingEntry> Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
+    public static ImmutableArray<AccountingEntry> BuildEntries(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
         CandidateHistory? candidates = null, IEnumerable<DateTimeOffset>? scheduled = null)
     {
         // A per-node crontab line runs on its node even if the scheduler cannot see that node.
-        var book = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
-        var account = new Account(job.Definition.Name, from, to);
-        foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(Open(job, open, book, now));
+        var candidateHistory = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
+        var account = new EntryCollector(job.Definition.Name, from, to);
+        foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(CreateOpenEntry(job, open, candidateHistory, now));
         // An execution that ran takes precedence over one that never started, and a rerun over an earlier run.
         var ended = recorded.Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
-            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => Ended(e, book)).ToList();
+            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => CreateFinishedEntry(e, candidateHistory)).ToList();
         // Only a later rerun overrides a manual success mark. A lost attempt's late result or a node with a fast clock does not.
-        var marked = ended.Where(e => e.IsMark()).Select(e => e.Due).ToHashSet();
-        var ranked = ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMark())
+        var marked = ended.Where(e => e.IsMarkedSucceeded()).Select(e => e.Due).ToHashSet();
+        var ranked = ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMarkedSucceeded())
             .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
         foreach (var entry in ranked) account.Add(entry);
-        foreach (var skip in recorded.Skips) AddSkipped(account, job.Definition, skip, book.At(skip.At));
+        foreach (var skip in recorded.Skips) AddSkipped(account, job.Definition, skip, candidateHistory.GetCandidatesAt(skip.At));
 
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         // The schedule of a quarantined job is not safe to evaluate.
         if (job.Fault is not null) return account.Entries();
         foreach (var due in scheduled ?? DueTimes.Between(job.Definition, Instants.Later(from, job.UpdatedAt), to))
-            account.Add(WithoutRecord(job, due, trimmed, now, book));
+            account.Add(CreateEntryWithoutRecord(job, due, trimmed, now, candidateHistory));
         return account.Entries();
     }
 
-    private static AccountingEntry Open(JobView job, ExecutionView open, CandidateHistory book, DateTimeOffset now)
+    private static AccountingEntry CreateOpenEntry(JobView job, ExecutionView open, CandidateHistory candidateHistory, DateTimeOffset now)
     {
         var left = open.Attempts.Where(a => a.Result is null).ToList();
         var decided = left.Exists(a => a.State == AttemptState.Unplaced) ? null : left.Max(a => a.PlannedAt);
         return new AccountingEntry(
             open.Id.Due,
             "Open",
-            string.Join(", ", left.Select(a => a.Reason.Length > 0 ? $"{a.State.Word()}: {a.Reason}" : a.State.Word()).Distinct()),
-            Nodes(left.Select(a => a.Id.Node)),
+            string.Join(", ", left.Select(a => a.Reason.Length > 0 ? $"{a.State.ToWireName()}: {a.Reason}" : a.State.ToWireName()).Distinct()),
+            JoinNodeNames(left.Select(a => a.Id.Node)),
             open.Id)
         {
-            Suffix = SuffixOf(open.Id, open.Trigger),
+            Suffix = GetEntrySuffix(open.Id, open.Trigger),
             StartedAt = open.Attempts.Min(a => a.StartedAt),
-            ToStartAt = open.Attempts.Where(a => a.StartedAt is not null).Min(a => ToStart(job, a)),
+            ToStartAt = open.Attempts.Where(a => a.StartedAt is not null).Min(a => GetExpectedStart(job, a)),
             DecidedAt = decided,
-            Candidates = book.At(decided ?? now),
+            Candidates = candidateHistory.GetCandidatesAt(decided ?? now),
         };
     }
 
-    private static DateTimeOffset? ToStart(JobView job, AttemptView attempt) =>
-        attempt.StartAt is { } at ? PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, at) ?? at : null;
+    private static DateTimeOffset? GetExpectedStart(JobView job, AttemptView attempt) =>
+        attempt.StartAt is { } at ? PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, at) ?? at : null;
 
     // A success lists all nodes that succeeded. Any other outcome names only the deciding node.
-    private static AccountingEntry Ended(RecordedExecution execution, CandidateHistory book)
+    private static AccountingEntry CreateFinishedEntry(RecordedExecution execution, CandidateHistory candidateHistory)
     {
-        var decisive = ExecutionViews.Decisive(execution);
+        var decisive = ExecutionViews.GetDecidingAttempt(execution);
         var outcome = decisive.Result.Outcome;
         var nodes = outcome == Outcome.Succeeded
-            ? Nodes(execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node))
+            ? JoinNodeNames(execution.Attempts.Where(a => a.Result.Outcome == Outcome.Succeeded).Select(a => a.Id.Node))
             : decisive.Id.Node;
         return new AccountingEntry(execution.Id.Due, outcome.ToString(), decisive.Result.Reason, nodes is "" ? null : nodes, execution.Id)
         {
             // A rerun of a manual run keeps its suffix, because it is not a scheduled run either.
-            Suffix = decisive.Request?.InPlaceOf ?? SuffixOf(execution.Id, decisive.Trigger),
+            Suffix = decisive.Request?.InPlaceOf ?? GetEntrySuffix(execution.Id, decisive.Trigger),
             StartedAt = execution.Attempts.Min(a => a.Result.StartedAt),
-            ToStartAt = Lateness.ToStart(execution),
+            ToStartAt = Lateness.GetExpectedStart(execution),
             DecidedAt = execution.Attempts.Min(a => a.PlannedAt),
-            Candidates = book.Of(execution),
+            Candidates = candidateHistory.GetCandidatesFor(execution),
         };
     }
 
     // A backfill gets no suffix, because it runs the due time itself.
-    private static string SuffixOf(ExecutionId id, Trigger trigger) => trigger == Trigger.After ? id.Suffix ?? "" : "";
+    private static string GetEntrySuffix(ExecutionId id, Trigger trigger) => trigger == Trigger.After ? id.Suffix ?? "" : "";
 
-    private static void AddSkipped(Account account, JobDefinition job, SkipRecord skip, Candidates? candidates)
+    private static void AddSkipped(EntryCollector account, JobDefinition job, SkipRecord skip, Candidates? candidates)
     {
-        if (AfterSchedule.IsText(skip.Schedule))
+        if (AfterSchedule.IsAfterText(skip.Schedule))
         {
-            account.Add(Told(skip.Through, skip.Reason));
+            account.Add(CreateSkipEntry(skip.Through, skip.Reason));
             return;
         }
 
         var (after, through) = (Instants.Later(account.From, skip.After), Instants.Earlier(skip.Through, account.To));
-        if (Reader(job, skip) is { } next)
+        if (GetNextDueFunction(job, skip) is { } next)
         {
-            for (var due = next(after); due <= through; due = next(due.Value)) account.Add(Told(due.Value, skip.Reason));
+            for (var due = next(after); due <= through; due = next(due.Value)) account.Add(CreateSkipEntry(due.Value, skip.Reason));
         }
         else if (skip.Through > account.From && skip.Through <= account.To)
         {
-            account.Add(Told(skip.Through, $"{skip.Reason} (due times through here of '{skip.Schedule}', which can no longer be read)"));
+            account.Add(CreateSkipEntry(skip.Through, $"{skip.Reason} (due times through here of '{skip.Schedule}', which can no longer be read)"));
         }
 
-        AccountingEntry Told(DateTimeOffset due, string reason) =>
+        AccountingEntry CreateSkipEntry(DateTimeOffset due, string reason) =>
             new(due, StoredReason.IsUnrecorded(skip.Reason) ? "Unknown" : nameof(Outcome.Skipped), reason, null, null)
             {
                 Suffix = skip.Suffix, DecidedAt = skip.At, Candidates = candidates,
@@ -115,33 +115,33 @@ public static class Accounting
     }
 
     // The current schedule is bounded by startsAt and expiresAt. The bounds of an earlier schedule are unknown.
-    private static Func<DateTimeOffset, DateTimeOffset?>? Reader(JobDefinition job, SkipRecord skip)
+    private static Func<DateTimeOffset, DateTimeOffset?>? GetNextDueFunction(JobDefinition job, SkipRecord skip)
     {
         if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone) return job.NextDue;
         if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _)) return null;
         return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).Next;
     }
 
-    private static AccountingEntry WithoutRecord(JobView job, DateTimeOffset due, DateTimeOffset trimmed, DateTimeOffset now, CandidateHistory book)
+    private static AccountingEntry CreateEntryWithoutRecord(JobView job, DateTimeOffset due, DateTimeOffset trimmed, DateTimeOffset now, CandidateHistory candidateHistory)
     {
         // The node may not have received a pause yet.
         if (job.Definition.IsLocal && due > job.Cursor && due <= now)
             return new(due, "Pending", (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition), null, null);
         if (job.Pause is { } pause && due > pause.At) return new(due, "Pending", "the job is paused", null, null);
         if (due > now) return new(due, "Pending", "", null, null);
-        if (due > job.Cursor) return new(due, "Pending", "waiting for a node or for the scheduler", null, null) { Candidates = book.At(now) };
+        if (due > job.Cursor) return new(due, "Pending", "waiting for a node or for the scheduler", null, null) { Candidates = candidateHistory.GetCandidatesAt(now) };
         if (due <= trimmed) return new(due, "Trimmed", "removed by history retention", null, null);
-        return new(due, "Unknown", due > now - ExecutionFacts.RecordUnderWay ? "no record yet; it may still be written" : "no record", null, null);
+        return new(due, "Unknown", due > now - ExecutionFacts.RecordingGrace ? "no record yet; it may still be written" : "no record", null, null);
     }
 
-    private static string? Nodes(IEnumerable<string> nodes)
+    private static string? JoinNodeNames(IEnumerable<string> nodes)
     {
         var text = string.Join(", ", nodes.Where(n => n.Length > 0).Distinct().Order(StringComparer.Ordinal));
         return text.Length > 0 ? text : null;
     }
 
     /// <summary>Keeps only the first entry that is added for each due time and suffix.</summary>
-    private sealed class Account(JobId job, DateTimeOffset from, DateTimeOffset to)
+    private sealed class EntryCollector(JobId job, DateTimeOffset from, DateTimeOffset to)
     {
         private readonly SortedDictionary<(DateTimeOffset Due, string Suffix), AccountingEntry> entries = new(
             Comparer<(DateTimeOffset Due, string Suffix)>.Create((a, b) => a.Due != b.Due ? a.Due.CompareTo(b.Due) : string.CompareOrdinal(a.Suffix, b.Suffix)));

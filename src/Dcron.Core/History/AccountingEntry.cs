@@ -23,8 +23,8 @@ public sealed record AccountingEntry(DateTimeOffset Due, string Outcome, string 
     /// <summary>The expected start time of the first started attempt. Null if none has started or the time is unknown.</summary>
     public DateTimeOffset? ToStartAt { get; init; }
 
-    public TimeSpan? Lateness => Dcron.Core.History.Lateness.Of(Due, ToStartAt, StartedAt);
+    public TimeSpan? Lateness => Dcron.Core.History.Lateness.Compute(Due, ToStartAt, StartedAt);
 
     /// <summary>Whether an operator marked the due time as succeeded.</summary>
-    public bool IsMark() => Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
+    public bool IsMarkedSucceeded() => Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
 }

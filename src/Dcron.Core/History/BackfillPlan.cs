@@ -14,15 +14,15 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
     /// <summary>Due times from <paramref name="from"/> through <paramref name="to"/>.</summary>
     /// <param name="recorded">The history for the same range.</param>
     /// <exception cref="TooManyDueTimesException">There are more than <see cref="Accounting.MaxEntries"/>.</exception>
-    public static BackfillPlan Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now)
+    public static BackfillPlan Create(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now)
     {
         var after = from.AddTicks(-1);
-        var known = Accounting.Of(job, recorded, after, to, now).Where(entry => entry.Suffix.Length == 0).ToDictionary(entry => entry.Due);
+        var known = Accounting.BuildEntries(job, recorded, after, to, now).Where(entry => entry.Suffix.Length == 0).ToDictionary(entry => entry.Due);
         var ended = job.Last.Select(last => last.Execution.Due).ToHashSet();
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         var missing = ImmutableArray.CreateBuilder<DateTimeOffset>();
         var (executed, unknown, pending, all) = (0, 0, 0, 0);
-        foreach (var due in DueTimes.Running(job.Definition, after, to))
+        foreach (var due in DueTimes.RunnableBetween(job.Definition, after, to))
         {
             if (++all > Accounting.MaxEntries) throw new TooManyDueTimesException(job.Definition.Name, from, to);
             var found = known.GetValueOrDefault(due);
@@ -31,7 +31,7 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
                 case "Pending": pending++; break;
                 case "Trimmed" or "Unknown": unknown++; break;
                 case nameof(Outcome.Skipped) when StoredReason.IsCooldown(found.Reason): break;
-                case nameof(Outcome.Skipped) when !found.IsMark(): missing.Add(due); break;
+                case nameof(Outcome.Skipped) when !found.IsMarkedSucceeded(): missing.Add(due); break;
                 case null when due > now: pending++; break;
                 case null when due <= trimmed: unknown++; break;
                 // The execution has ended, but its record may not be written yet.

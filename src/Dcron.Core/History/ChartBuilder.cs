@@ -34,7 +34,7 @@ public sealed class ChartBuilder
     {
         var to = steps[number];
         CollectionsMarshal.GetValueRefOrAddDefault(to.Outcomes, outcome, out _) += count;
-        if (lateness is { } late) CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, Rounded(late), out _) += count;
+        if (lateness is { } late) CollectionsMarshal.GetValueRefOrAddDefault(to.Lateness, RoundDown(late), out _) += count;
     }
 
     /// <summary>Counts one execution, unless its due time is outside the chart.</summary>
@@ -43,18 +43,18 @@ public sealed class ChartBuilder
     {
         var due = execution.Id.Due;
         if (due < from || due >= End) return;
-        var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Of(execution);
-        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.Decisive(execution).Result.Outcome, (long?)late?.TotalMilliseconds, count);
+        var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Compute(execution);
+        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.GetDecidingAttempt(execution).Result.Outcome, (long?)late?.TotalMilliseconds, count);
     }
 
     public HistoryChart Build() =>
-        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), Counted(s.Outcomes), Summary(Counted(s.Lateness))))]);
+        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), KeepPositiveCounts(s.Outcomes), SummarizeLateness(KeepPositiveCounts(s.Lateness))))]);
 
-    private static ImmutableSortedDictionary<T, int> Counted<T>(Dictionary<T, int> counts)
+    private static ImmutableSortedDictionary<T, int> KeepPositiveCounts<T>(Dictionary<T, int> counts)
         where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
 
     /// <summary>Keeps three significant digits, to bound the number of distinct values.</summary>
-    private static long Rounded(long milliseconds)
+    private static long RoundDown(long milliseconds)
     {
         if (milliseconds < 1_000) return milliseconds;
         var unit = 1L;
@@ -62,13 +62,13 @@ public sealed class ChartBuilder
         return milliseconds / unit * unit;
     }
 
-    private static ChartLateness? Summary(ImmutableSortedDictionary<long, int> lateness)
+    private static ChartLateness? SummarizeLateness(ImmutableSortedDictionary<long, int> lateness)
     {
         if (lateness.Count == 0) return null;
         var total = lateness.Values.Sum(count => (long)count);
-        return new ChartLateness(At((total + 1) / 2), At(((total * 99) + 99) / 100), TimeSpan.FromMilliseconds(lateness.Keys.Last()));
+        return new ChartLateness(ValueAtRank((total + 1) / 2), ValueAtRank(((total * 99) + 99) / 100), TimeSpan.FromMilliseconds(lateness.Keys.Last()));
 
-        TimeSpan At(long rank)
+        TimeSpan ValueAtRank(long rank)
         {
             foreach (var (milliseconds, count) in lateness)
                 if ((rank -= count) <= 0) return TimeSpan.FromMilliseconds(milliseconds);

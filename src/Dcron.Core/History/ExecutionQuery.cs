@@ -39,6 +39,6 @@ public sealed record ExecutionQuery
         if (From is { } from && execution.Id.Due < from) return false;
         if (To is { } to && execution.Id.Due > to) return false;
 
-        return Outcomes.IsEmpty || Outcomes.Contains(ExecutionViews.Decisive(execution).Result.Outcome);
+        return Outcomes.IsEmpty || Outcomes.Contains(ExecutionViews.GetDecidingAttempt(execution).Result.Outcome);
     }
 }

@@ -10,27 +10,27 @@ public sealed record HistoryLimit(string Setting, long Bytes)
     public long Slack => Bytes / 20;
 
     /// <summary>The maximum total size of packs. Rows get the remainder.</summary>
-    public long ForPacks => Bytes / 2;
+    public long MaxPackBytes => Bytes / 2;
 
     /// <summary>The note that replaces evicted output. It is ASCII, so its length equals its size in bytes.</summary>
-    public string OutputRemoved => $"{RemovedPrefix}{Setting}]\n";
+    public string OutputRemovedNote => $"{RemovedPrefix}{Setting}]\n";
 
     public static bool IsOutputRemoved(string output) => output == OutputNotes.Deleted || output.StartsWith(RemovedPrefix, StringComparison.Ordinal);
 
-    public static HistoryLimit InEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
+    public static HistoryLimit ForEtcd(long bytes) => new("dcron.history.etcd.max-size", bytes);
 
-    public static HistoryLimit InSql(long bytes) => new("dcron.history.sql.max-size", bytes);
+    public static HistoryLimit ForSql(long bytes) => new("dcron.history.sql.max-size", bytes);
 
     /// <summary>The due time through which packed results must be deleted, or null if the packs fit.</summary>
     /// <param name="sizes">The bytes of the packs, by their last due time.</param>
-    public long? PackExcess(IReadOnlyDictionary<long, long> sizes)
+    public long? FindPackEvictionCutoff(IReadOnlyDictionary<long, long> sizes)
     {
-        if (sizes.Values.Sum() <= ForPacks) return null;
+        if (sizes.Values.Sum() <= MaxPackBytes) return null;
 
         // Reserve a tenth for the last runs of jobs that have no later run.
         var kept = 0L;
         foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
-            if ((kept += size) > ForPacks - (ForPacks / 10)) return due;
+            if ((kept += size) > MaxPackBytes - (MaxPackBytes / 10)) return due;
         return null;
     }
 }

@@ -21,11 +21,11 @@ public static class HistoryShares
         while (tooLarge - fits > 1)
         {
             var share = fits + ((tooLarge - fits) / 2);
-            if (jobs.Sum(job => CutOf(job, share).Bytes) <= limit) fits = share;
+            if (jobs.Sum(job => CutToShare(job, share).Bytes) <= limit) fits = share;
             else tooLarge = share;
         }
 
-        var cuts = jobs.Select(job => CutOf(job, fits)).ToArray();
+        var cuts = jobs.Select(job => CutToShare(job, fits)).ToArray();
 
         // The limit protects the store, so it also holds when the last runs alone exceed it.
         var excess = cuts.Sum(cut => cut.Bytes) - limit;
@@ -39,7 +39,7 @@ public static class HistoryShares
         return cuts;
     }
 
-    private static HistoryCut CutOf(IReadOnlyList<HistoryEntry> job, long share)
+    private static HistoryCut CutToShare(IReadOnlyList<HistoryEntry> job, long share)
     {
         var (recordBytes, lastRun) = (0L, 0);
         for (var i = job.Count - 1; i >= 0; i--)

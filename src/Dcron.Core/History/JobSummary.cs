@@ -18,7 +18,7 @@ public sealed record JobSummary(JobId Job, ImmutableArray<DueSeries> Successes, 
     public static JobSummary Omitted(JobId job) => new(job, [], NoOthers) { IsOmitted = true };
 
     /// <summary>Joins this summary with that of the range that follows it.</summary>
-    public JobSummary Then(JobSummary later)
+    public JobSummary Append(JobSummary later)
     {
         if (IsOmitted || later.IsOmitted) return Omitted(Job);
         var others = Others == NoOthers ? later.Others : new RecordedRange(

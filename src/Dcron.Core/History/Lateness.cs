@@ -7,11 +7,11 @@ public static class Lateness
 {
     /// <summary>Null if the attempt has not started. Negative if a node's clock is ahead.</summary>
     /// <param name="toStart">The expected start time, or null to use the due time.</param>
-    public static TimeSpan? Of(DateTimeOffset due, DateTimeOffset? toStart, DateTimeOffset? startedAt) => startedAt - (toStart ?? due);
+    public static TimeSpan? Compute(DateTimeOffset due, DateTimeOffset? toStart, DateTimeOffset? startedAt) => startedAt - (toStart ?? due);
 
     /// <summary>The earliest expected start among an execution's started attempts. Null if none has started or the time is unknown.</summary>
-    public static DateTimeOffset? ToStart(RecordedExecution execution) => execution.Attempts.Where(a => a.Result.StartedAt is not null).Min(a => a.ToStartAt);
+    public static DateTimeOffset? GetExpectedStart(RecordedExecution execution) => execution.Attempts.Where(a => a.Result.StartedAt is not null).Min(a => a.ToStartAt);
 
     /// <summary>The lateness of the execution's first attempt.</summary>
-    public static TimeSpan? Of(RecordedExecution execution) => Of(execution.Id.Due, ToStart(execution), execution.Attempts.Min(a => a.Result.StartedAt));
+    public static TimeSpan? Compute(RecordedExecution execution) => Compute(execution.Id.Due, GetExpectedStart(execution), execution.Attempts.Min(a => a.Result.StartedAt));
 }

@@ -26,7 +26,7 @@ public enum CallerKind
 public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableArray<JobLabel> Labels)
 {
     /// <summary>The caller of every request when authentication is disabled.</summary>
-    public static readonly Caller Anybody = new(CallerKind.Anonymous, "anonymous", Role.Administrator, []);
+    public static readonly Caller Anonymous = new(CallerKind.Anonymous, "anonymous", Role.Administrator, []);
 
     /// <summary>A unique identifier, unlike the name, which may be reused. The caller owns the tokens with the same subject.</summary>
     public string Subject { get; init; } = $"{Kind}:{Name}";
@@ -37,22 +37,22 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
     /// <summary>When the presented credential expires, or null if it never does.</summary>
     public DateTimeOffset? ExpiresAt { get; init; }
 
-    public bool IsLimited => !Labels.IsEmpty;
+    public bool IsLimitedToLabels => !Labels.IsEmpty;
 
     /// <summary>The role and its scope, such as <c>editor of jobs with team=web</c>.</summary>
-    public string Standing => IsLimited ? $"{Role.Word()} of jobs with {string.Join(" and ", Labels)}" : Role.Word();
+    public string RoleDescription => IsLimitedToLabels ? $"{Role.ToName()} of jobs with {string.Join(" and ", Labels)}" : Role.ToName();
 
-    public bool May(Right right) => Rights.Table[right] is var rule && Role >= rule.From && !(rule.WholeCluster && IsLimited);
+    public bool HasRight(Right right) => Rights.Table[right] is var rule && Role >= rule.MinimumRole && !(rule.IsClusterWide && IsLimitedToLabels);
 
-    public bool Covers(JobDefinition job) => Labels.All(label => label.IsOn(job));
+    public bool CanAccess(JobDefinition job) => Labels.All(label => label.IsSetOn(job));
 
     /// <summary>Whether every job that has all of these labels is in the caller's scope.</summary>
-    public bool Covers(ImmutableArray<JobLabel> labels) => Labels.All(labels.Contains);
+    public bool CanAccessAllWith(ImmutableArray<JobLabel> labels) => Labels.All(labels.Contains);
 
     /// <summary>Whether this caller has at least the other's role and scope.</summary>
-    public bool Covers(Caller other) => Role >= other.Role && Covers(other.Labels);
+    public bool HasAllRightsOf(Caller other) => Role >= other.Role && CanAccessAllWith(other.Labels);
 
     /// <summary>The error message for a caller who lacks the right.</summary>
-    public string WhyNot(Right right) =>
-        $"'{Name}' has the role {Standing} and may not {Rights.Table[right].What}. Required role: {Rights.Table[right].Least}. Ask an administrator.";
+    public string DescribeMissingRight(Right right) =>
+        $"'{Name}' has the role {RoleDescription} and may not {Rights.Table[right].Description}. Required role: {Rights.Table[right].RequiredRoleText}. Ask an administrator.";
 }

@@ -15,12 +15,12 @@ public enum Right
     Administer = 8,
 }
 
-/// <param name="From">The lowest role that has the right.</param>
-/// <param name="WholeCluster">Whether the right concerns all jobs, which excludes callers who are limited to labels.</param>
-/// <param name="What">The permitted actions, phrased to follow "may".</param>
-public sealed record RightRule(Role From, bool WholeCluster, string What)
+/// <param name="MinimumRole">The lowest role that has the right.</param>
+/// <param name="IsClusterWide">Whether the right concerns all jobs, which excludes callers who are limited to labels.</param>
+/// <param name="Description">The permitted actions, phrased to follow "may".</param>
+public sealed record RightRule(Role MinimumRole, bool IsClusterWide, string Description)
 {
-    public string Least => From.Word() + (WholeCluster ? ", not limited to labels" : "");
+    public string RequiredRoleText => MinimumRole.ToName() + (IsClusterWide ? ", not limited to labels" : "");
 }
 
 /// <summary>The only definition of what each role may do.</summary>
@@ -28,15 +28,15 @@ public static class Rights
 {
     public static readonly FrozenDictionary<Right, RightRule> Table = new Dictionary<Right, RightRule>
     {
-        [Right.See] = new(Role.Viewer, WholeCluster: false, "view jobs, runs, output, events, calendars and nodes"),
-        [Right.OwnTokens] = new(Role.Viewer, WholeCluster: false, "create, list and revoke their own tokens"),
-        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "view metrics, notification channels or deliveries, which cover all jobs"),
-        [Right.Operate] = new(Role.Operator, WholeCluster: false, "run, pause, resume, kill or backfill jobs, or acknowledge or silence alerts"),
-        [Right.SeeValues] = new(Role.Editor, WholeCluster: false, "view the values of environment, stdin, headers and bodies"),
+        [Right.See] = new(Role.Viewer, IsClusterWide: false, "view jobs, runs, output, events, calendars and nodes"),
+        [Right.OwnTokens] = new(Role.Viewer, IsClusterWide: false, "create, list and revoke their own tokens"),
+        [Right.SeeAll] = new(Role.Viewer, IsClusterWide: true, "view metrics, notification channels or deliveries, which cover all jobs"),
+        [Right.Operate] = new(Role.Operator, IsClusterWide: false, "run, pause, resume, kill or backfill jobs, or acknowledge or silence alerts"),
+        [Right.SeeValues] = new(Role.Editor, IsClusterWide: false, "view the values of environment, stdin, headers and bodies"),
         [Right.Edit] = new(
-            Role.Editor, WholeCluster: false, "create, edit or delete jobs, delete their history or output, or override a run's arguments or environment"),
-        [Right.EditAll] = new(Role.Editor, WholeCluster: true, "change calendars or pause all jobs"),
+            Role.Editor, IsClusterWide: false, "create, edit or delete jobs, delete their history or output, or override a run's arguments or environment"),
+        [Right.EditAll] = new(Role.Editor, IsClusterWide: true, "change calendars or pause all jobs"),
         [Right.Administer] = new(
-            Role.Administrator, WholeCluster: true, "manage nodes, channels, backups and other users' tokens, or read the node and audit logs"),
+            Role.Administrator, IsClusterWide: true, "manage nodes, channels, backups and other users' tokens, or read the node and audit logs"),
     }.ToFrozenDictionary();
 }

@@ -12,10 +12,10 @@ public enum Role
 /// <summary>Converts roles to and from their lower-case names.</summary>
 public static class RoleWords
 {
-    public static readonly IReadOnlyList<string> All = [.. Enum.GetValues<Role>().Select(Word)];
+    public static readonly IReadOnlyList<string> All = [.. Enum.GetValues<Role>().Select(ToName)];
 
-    public static string Word(this Role role) => role.ToString().ToLowerInvariant();
+    public static string ToName(this Role role) => role.ToString().ToLowerInvariant();
 
     /// <summary>Null if the name is not a role.</summary>
-    public static Role? Read(string word) => All.Contains(word) ? Enum.Parse<Role>(word, ignoreCase: true) : null;
+    public static Role? Parse(string word) => All.Contains(word) ? Enum.Parse<Role>(word, ignoreCase: true) : null;
 }

@@ -11,12 +11,12 @@ public sealed record Cause(string Text)
     public bool Expected { get; init; }
 
     /// <summary>An upstream job ended with an outcome that does not trigger this job.</summary>
-    public static Cause Of(JobId parent, Outcome outcome) => new($"'{parent}' {Verb(outcome)}") { Ran = true, Expected = outcome == Outcome.Succeeded };
+    public static Cause FromUpstreamOutcome(JobId parent, Outcome outcome) => new($"'{parent}' {DescribeOutcome(outcome)}") { Ran = true, Expected = outcome == Outcome.Succeeded };
 
     /// <summary>The job was skipped for a reason of its own, not because of an upstream job.</summary>
-    public static Cause Skipped(JobId job, string reason) => new($"'{job}' was skipped{(reason.Length > 0 ? $" ({reason})" : "")}");
+    public static Cause FromSkip(JobId job, string reason) => new($"'{job}' was skipped{(reason.Length > 0 ? $" ({reason})" : "")}");
 
-    private static string Verb(Outcome outcome) => outcome switch
+    private static string DescribeOutcome(Outcome outcome) => outcome switch
     {
         Outcome.Succeeded => "succeeded",
         Outcome.Failed => "failed",

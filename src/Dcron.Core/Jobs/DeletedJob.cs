@@ -38,10 +38,10 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
             : [];
     }
 
-    public static DeletedJob Of(JobState job, DateTimeOffset at)
+    public static DeletedJob FromState(JobState job, DateTimeOffset at)
     {
         var ownPause = job.Pause is { Rule: null } ? job.Pause : null;
-        var lastDefinition = EarlierDefinition.Of(job.Revision, at, job.Definition);
+        var lastDefinition = EarlierDefinition.Create(job.Revision, at, job.Definition);
         var hasNeverRun = job.Last.IsEmpty && job.Counters == Counters.None;
         return new DeletedJob(job.Name, at, ownPause, [lastDefinition, .. job.EarlierDefinitions])
         {
@@ -53,5 +53,5 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
 /// <summary>A job's run statistics, copied from its <see cref="JobState"/>.</summary>
 public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent)
 {
-    public int ConsecutiveFailures { get; init; } = FailureStreak.Of(Last, Recent);
+    public int ConsecutiveFailures { get; init; } = FailureStreak.FromOutcomes(Last, Recent);
 }

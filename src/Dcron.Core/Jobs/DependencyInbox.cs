@@ -5,10 +5,10 @@ namespace Dcron.Core.Jobs;
 
 /// <summary>A dependent job's persisted state about the results of its upstream jobs.</summary>
 /// <param name="Joins">The due times that still wait for an upstream result or for the job to run, oldest first.</param>
-/// <param name="Heard">The last result received from each upstream job.</param>
+/// <param name="UpstreamOffsets">The last result received from each upstream job.</param>
 /// <param name="Floor">Due times up to this one that have no join are settled, and their joins were dropped.</param>
 /// <param name="PlannedThrough">The latest due time for which upstream results triggered the job.</param>
-public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<ParentOffset> Heard, DateTimeOffset Floor, DateTimeOffset PlannedThrough)
+public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<ParentOffset> UpstreamOffsets, DateTimeOffset Floor, DateTimeOffset PlannedThrough)
 {
     /// <summary>The maximum number of joins. The oldest is evicted first.</summary>
     public const int MaxJoins = 100;
@@ -28,7 +28,7 @@ public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<
     private static Join? Find(ImmutableArray<Join> joins, DateTimeOffset due, string suffix)
     {
         foreach (var join in joins)
-            if (join.Is(due, suffix)) return join;
+            if (join.Matches(due, suffix)) return join;
         return null;
     }
 
@@ -37,9 +37,9 @@ public sealed record DependencyInbox(ImmutableArray<Join> Joins, ImmutableArray<
         Find(due, suffix) is null && (due <= Floor || (Joins.Length >= MaxJoins && !Joins[0].IsBefore(due, suffix)));
 
     /// <summary>Whether the upstream result with this number was already received.</summary>
-    public bool HasHeard(JobId parent, long epoch, long number)
+    public bool HasReceived(JobId parent, long epoch, long number)
     {
-        foreach (var heard in Heard)
+        foreach (var heard in UpstreamOffsets)
             if (heard.Parent == parent) return heard.Epoch == epoch && heard.Number >= number;
         return false;
     }
@@ -57,12 +57,12 @@ public sealed record Join(DateTimeOffset Due, string Suffix, DateTimeOffset At, 
     public RunOverrides? Inputs { get; init; }
 
     /// <summary>Adds or replaces an upstream job's result.</summary>
-    internal Join With(ParentEnd end, DateTimeOffset at) => this with { At = at, Ends = Ends.RemoveAll(e => e.Parent == end.Parent).Add(end) };
+    internal Join WithResult(ParentEnd end, DateTimeOffset at) => this with { At = at, Ends = Ends.RemoveAll(e => e.Parent == end.Parent).Add(end) };
 
     /// <summary>The earliest start: the time of the latest result, but not before the due time.</summary>
     public DateTimeOffset ReadyAt => Instants.Later(At, Due);
 
-    public bool Is(DateTimeOffset due, string suffix) => Due == due && Suffix == suffix;
+    public bool Matches(DateTimeOffset due, string suffix) => Due == due && Suffix == suffix;
 
     /// <summary>Defines the order in which joins are stored and evicted.</summary>
     public bool IsBefore(DateTimeOffset due, string suffix) => Due != due ? Due < due : string.CompareOrdinal(Suffix, suffix) < 0;

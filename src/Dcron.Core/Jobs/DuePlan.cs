@@ -13,21 +13,21 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
     public const int MaxDueTimes = 1_000_000;
 
     // The number of excluded days or windows to skip in search of a job's first due time.
-    private const int MaxStretches = 1000;
+    private const int MaxExcludedPeriods = 1000;
 
     /// <summary>Counts the due times, except those that a calendar or a pause excludes.</summary>
-    /// <param name="jobs">The jobs, bound to their calendars with <see cref="JobDefinition.Bind"/>.</param>
+    /// <param name="jobs">The jobs, bound to their calendars with <see cref="JobDefinition.BindCalendars"/>.</param>
     /// <param name="from">The start of the first step.</param>
     /// <param name="now">Due times up to this instant are not counted.</param>
     /// <exception cref="OperationCanceledException">The caller cancelled the computation.</exception>
-    public static DuePlan Of(
-        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, TimeSpan step, int steps, DateTimeOffset now, int most = MaxDueTimes, CancellationToken cancel = default)
+    public static DuePlan Compute(
+        IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, TimeSpan step, int steps, DateTimeOffset now, int maxDueTimes = MaxDueTimes, CancellationToken cancel = default)
     {
         var end = from + (step * steps);
-        var together = new Dictionary<(Schedule, DateTimeOffset?, DateTimeOffset First), (JobDefinition Job, int Count)>();
-        var firsts = new Dictionary<JobDefinition, DateTimeOffset?>(new SharedDueTimes.SameTimes());
+        var jobsBySchedule = new Dictionary<(Schedule, DateTimeOffset?, DateTimeOffset First), (JobDefinition Job, int Count)>();
+        var firsts = new Dictionary<JobDefinition, DateTimeOffset?>(new SharedDueTimes.DueTimesComparer());
         var counts = new int[steps];
-        var ofOne = new List<int>();
+        var stepIndexes = new List<int>();
         var (looked, leftOut) = (0, 0);
         foreach (var (job, pause) in jobs)
         {
@@ -35,15 +35,15 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
             if (pause is { Until: null }) continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
             if (after >= end) continue;
-            var isPlain = pause is null && job.Applied.IsEmpty;
+            var isPlain = pause is null && job.AppliedCalendars.IsEmpty;
             if (!isPlain || !firsts.TryGetValue(job, out var found))
             {
-                found = DueTimes.Looks(job, after, end.AddTicks(-1)).Take(MaxStretches).FirstOrDefault(due => due is not null);
+                found = DueTimes.Scan(job, after, end.AddTicks(-1)).Take(MaxExcludedPeriods).FirstOrDefault(due => due is not null);
                 if (isPlain) firsts[job] = found;
             }
 
             if (found is not { } first) continue;
-            if (!job.Applied.IsEmpty)
+            if (!job.AppliedCalendars.IsEmpty)
             {
                 Count(job, first, 1);
                 continue;
@@ -51,34 +51,34 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
 
             // Jobs with the same schedule and zone differ only through 'H', which already shows in the first due time.
             var key = (job.Schedule, job.ExpiresAt, first);
-            together[key] = (job, together.TryGetValue(key, out var others) ? others.Count + 1 : 1);
+            jobsBySchedule[key] = (job, jobsBySchedule.TryGetValue(key, out var others) ? others.Count + 1 : 1);
         }
 
-        foreach (var (key, (job, count)) in together) Count(job, key.First, count);
+        foreach (var (key, (job, count)) in jobsBySchedule) Count(job, key.First, count);
         return new DuePlan([.. counts], leftOut);
 
         void Count(JobDefinition job, DateTimeOffset first, int jobsAlike)
         {
             // Count all of a job's due times or none, because a partial count would look like the end of its schedule.
-            ofOne.Clear();
-            foreach (var look in DueTimes.Looks(job, first.AddTicks(-1), end.AddTicks(-1)))
+            stepIndexes.Clear();
+            foreach (var look in DueTimes.Scan(job, first.AddTicks(-1), end.AddTicks(-1)))
             {
                 cancel.ThrowIfCancellationRequested();
-                if (looked++ >= most)
+                if (looked++ >= maxDueTimes)
                 {
                     leftOut += jobsAlike;
                     return;
                 }
 
-                if (look is { } due) ofOne.Add((int)((due - from).Ticks / step.Ticks));
+                if (look is { } due) stepIndexes.Add((int)((due - from).Ticks / step.Ticks));
             }
 
-            foreach (var index in ofOne) counts[index] += jobsAlike;
+            foreach (var index in stepIndexes) counts[index] += jobsAlike;
         }
     }
 
     /// <summary>The jobs with a future due time in the range, each listed once, earliest first. The end of the range is exclusive.</summary>
-    public static ImmutableArray<JobDue> JobsDue(
+    public static ImmutableArray<JobDue> FindJobsDue(
         IEnumerable<(JobDefinition Job, Pause? Pause)> jobs, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now, int most, CancellationToken cancel = default)
     {
         var found = new List<JobDue>();
@@ -87,7 +87,7 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
             cancel.ThrowIfCancellationRequested();
             if (pause is { Until: null }) continue;
             var after = Instants.Later(Instants.Later(now, from.AddTicks(-1)), pause?.Until?.AddTicks(-1) ?? now);
-            var due = DueTimes.Looks(job, after, to.AddTicks(-1)).Take(MaxStretches).OfType<DateTimeOffset>().Take(JobDue.MaxTimes).ToList();
+            var due = DueTimes.Scan(job, after, to.AddTicks(-1)).Take(MaxExcludedPeriods).OfType<DateTimeOffset>().Take(JobDue.MaxTimes).ToList();
             if (due.Count > 0) found.Add(new JobDue(job.Name, due[0], due.Count));
         }
 

@@ -16,15 +16,15 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
     // They are held in memory and written with every snapshot, so fewer are kept if they are large.
     private const int MaxBytes = 64 * 1024;
 
-    public static EarlierDefinition Of(long revision, DateTimeOffset until, JobDefinition definition) =>
+    public static EarlierDefinition Create(long revision, DateTimeOffset until, JobDefinition definition) =>
         new(revision, until, [.. Encoding.UTF8.GetBytes(JobDocument.ToJson(definition))]);
 
     /// <summary>A job's earlier definitions after an edit, latest first. The latest is kept regardless of its size.</summary>
-    internal static ImmutableArray<EarlierDefinition> After(JobState before, JobEvent.Put edit)
+    internal static ImmutableArray<EarlierDefinition> AfterEdit(JobState before, JobEvent.Put edit)
     {
-        if (DiffersInWords(before.Definition, edit.Definition)) return before.EarlierDefinitions;
+        if (DiffersOnlyInMetadata(before.Definition, edit.Definition)) return before.EarlierDefinitions;
         var kept = ImmutableArray.CreateBuilder<EarlierDefinition>();
-        kept.Add(Of(before.Revision, edit.At, before.Definition));
+        kept.Add(Create(before.Revision, edit.At, before.Definition));
         var size = kept[0].Document.Length;
         foreach (var earlier in before.EarlierDefinitions.Take(MaxKept - 1))
         {
@@ -37,6 +37,6 @@ public sealed record EarlierDefinition(long Revision, DateTimeOffset Until, Immu
     }
 
     // A deployment may stamp its version on 100,000 jobs. Such edits are not worth a revision.
-    private static bool DiffersInWords(JobDefinition before, JobDefinition after) =>
+    private static bool DiffersOnlyInMetadata(JobDefinition before, JobDefinition after) =>
         before.Equals(after with { Description = before.Description, Labels = before.Labels, Owner = before.Owner });
 }

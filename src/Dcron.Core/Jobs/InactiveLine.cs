@@ -5,5 +5,5 @@ namespace Dcron.Core.Jobs;
 public sealed record InactiveLine(JobId Job, string Cause)
 {
     /// <summary>All lines of a node may be inactive, and their causes must fit one message.</summary>
-    public const int MaxCause = 240;
+    public const int MaxCauseLength = 240;
 }

@@ -11,7 +11,7 @@ public static class InputInheritance
 {
     // A job's state holds the inputs of up to 150 pending due times, and must fit into one message.
     private const int MaxTotalLength = 2000;
-    private const int ShortValue = 100;
+    private const int MaxShortValueLength = 100;
 
     /// <summary>Adds the values of the <paramref name="replaced"/> run that the request does not set.</summary>
     /// <param name="replaced">The original run's values as the caller sees them, possibly masked. Null if the run is not recorded.</param>
@@ -21,34 +21,34 @@ public static class InputInheritance
         if (replaced is null || replaced == RunOverrides.Omitted)
         {
             var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
-            return (requested, unknown.Count == 0 ? null : $"the original run's values were not recorded; specify {Names(unknown)} explicitly");
+            return (requested, unknown.Count == 0 ? null : $"the original run's values were not recorded; specify {FormatNames(unknown)} explicitly");
         }
 
-        if (replaced.WhyNot(job.Work) is not null) return (requested, null);
+        if (replaced.WhyNotApplicable(job.Work) is not null) return (requested, null);
         var inherited = replaced.Environment
             .Where(one => !requested.Environment.ContainsKey(one.Key) && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))).ToList();
         var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
         return masked.Count > 0
-            ? (requested, $"the original run had masked values, which a rerun cannot inherit; specify {Names(masked)} again")
+            ? (requested, $"the original run had masked values, which a rerun cannot inherit; specify {FormatNames(masked)} again")
             : (new RunOverrides(requested.Environment.SetItems(inherited), requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments), null);
     }
 
     /// <summary>The upstream inputs that the job declares, or null if there are none.</summary>
-    public static RunOverrides? Declared(JobDefinition job, RunOverrides? upstream)
+    public static RunOverrides? SelectDeclared(JobDefinition job, RunOverrides? upstream)
     {
         if (upstream is null) return null;
         var values = upstream.Environment.RemoveRange(upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal));
         return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretsOf(job);
     }
 
-    /// <summary>Why a dependent job cannot run with the inputs from <see cref="Declared"/>, or null if it can.</summary>
-    internal static string? WhyNot(JobDefinition job, RunOverrides? inherited)
+    /// <summary>Why a dependent job cannot run with the inputs from <see cref="SelectDeclared"/>, or null if it can.</summary>
+    internal static string? WhyNotInheritable(JobDefinition job, RunOverrides? inherited)
     {
         if (inherited is null) return null;
         var masked = inherited.Environment.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
         return masked.Count > 0
-            ? $"{Names(masked)} cannot be passed on (secret, too long, or from a deleted job)"
-            : InputRules.WhyNot(job.Inputs, inherited.Environment);
+            ? $"{FormatNames(masked)} cannot be passed on (secret, too long, or from a deleted job)"
+            : InputRules.WhyInvalid(job.Inputs, inherited.Environment);
     }
 
     /// <summary>Merges the inputs that are passed to dependent jobs. The later value wins. Secrets are masked, because a dependent job may belong to another team. Null if there are no inputs.</summary>
@@ -56,10 +56,10 @@ public static class InputInheritance
     {
         if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added) return earlier;
         var all = earlier is null ? added : earlier with { Environment = earlier.Environment.SetItems(added.Environment) };
-        return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength ? all : Mask(all, value => value.Length > ShortValue);
+        return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength ? all : Mask(all, value => value.Length > MaxShortValueLength);
     }
 
-    internal static RunOverrides? NamesOnly(RunOverrides? inputs) => inputs is null ? null : Mask(inputs, _ => true);
+    internal static RunOverrides? MaskAllValues(RunOverrides? inputs) => inputs is null ? null : Mask(inputs, _ => true);
 
     private static RunOverrides Mask(RunOverrides inputs, Func<string, bool> hides) => inputs with
     {
@@ -67,6 +67,6 @@ public static class InputInheritance
             inputs.Environment.Where(one => hides(one.Value)).Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask))),
     };
 
-    private static string Names(List<string> variables) =>
-        string.Join(", ", variables.Select(name => JobInput.IsVariable(name) ? $"input '{JobInput.NameOf(name)}'" : $"variable {name}"));
+    private static string FormatNames(List<string> variables) =>
+        string.Join(", ", variables.Select(name => JobInput.IsVariable(name) ? $"input '{JobInput.ToInputName(name)}'" : $"variable {name}"));
 }

@@ -91,7 +91,7 @@ public abstract record JobCommand(JobId Job)
     {
         /// <param name="by">The requester's name, or empty if none was given.</param>
         /// <param name="why">The reason, or empty if none was given.</param>
-        public static Kill Asked(ExecutionId execution, string by, string why)
+        public static Kill FromRequest(ExecutionId execution, string by, string why)
         {
             var author = by.Length > 0 ? $" by {by}" : "";
             var reason = why.Length > 0 ? $": {why}" : "";
@@ -110,7 +110,7 @@ public abstract record JobCommand(JobId Job)
     public sealed record CancelBackfill(JobId Job) : JobCommand(Job);
 
     /// <summary>Resets the success and failure counters after the counted runs were deleted from the history.</summary>
-    public sealed record RestartTally(JobId Job) : JobCommand(Job);
+    public sealed record ResetCounters(JobId Job) : JobCommand(Job);
 
     /// <summary>Schedule the job from the present time again, if a wrong clock has moved it far ahead.</summary>
     public sealed record ResetClock(JobId Job) : JobCommand(Job);

@@ -74,10 +74,10 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     public sealed record DueTimesSkipped(JobId Job, DateTimeOffset At, DateTimeOffset After, DateTimeOffset Through, string Reason) : JobEvent(Job, At)
     {
         /// <summary>The dependent jobs to notify.</summary>
-        public ImmutableArray<JobId> Followers { get; init; } = [];
+        public ImmutableArray<JobId> Dependents { get; init; } = [];
 
         /// <summary>The latest skipped due times, which the dependent jobs are notified of.</summary>
-        public ImmutableArray<DateTimeOffset> Told { get; init; } = [];
+        public ImmutableArray<DateTimeOffset> NotifiedDueTimes { get; init; } = [];
 
         /// <summary>True if an outage, a missing node or an overlap caused the skip, rather than a pause, calendar or edit. The first release did not record this.</summary>
         public bool Unintended { get; init; }
@@ -101,7 +101,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public bool IsOrphan { get; init; }
 
         /// <summary>The dependent jobs to notify.</summary>
-        public ImmutableArray<JobId> Followers { get; init; } = [];
+        public ImmutableArray<JobId> Dependents { get; init; } = [];
     }
 
     /// <summary>A due time counts as succeeded, although no command ran. Needs storage format 3.</summary>
@@ -114,7 +114,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public string BackfillId { get; init; } = "";
 
         /// <summary>The dependent jobs to notify.</summary>
-        public ImmutableArray<JobId> Followers { get; init; } = [];
+        public ImmutableArray<JobId> Dependents { get; init; } = [];
     }
 
     /// <summary>An execution of an upstream job has ended.</summary>
@@ -134,8 +134,8 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public RunOverrides? Inputs { get; init; }
     }
 
-    /// <summary><paramref name="Follower"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.</summary>
-    public sealed record FollowerTold(JobId Job, DateTimeOffset At, JobId Follower, long Number) : JobEvent(Job, At);
+    /// <summary><paramref name="Dependent"/> has persisted all results up to <paramref name="Number"/>, or no longer exists.</summary>
+    public sealed record DependentNotified(JobId Job, DateTimeOffset At, JobId Dependent, long Number) : JobEvent(Job, At);
 
     /// <summary>A dependent job was skipped for a due time of its upstream jobs.</summary>
     public sealed record JoinSkipped(JobId Job, DateTimeOffset At, DateTimeOffset Due, string Suffix, string Reason) : JobEvent(Job, At)
@@ -144,7 +144,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public Cause? Cause { get; init; }
 
         /// <summary>The dependent jobs to notify.</summary>
-        public ImmutableArray<JobId> Followers { get; init; } = [];
+        public ImmutableArray<JobId> Dependents { get; init; } = [];
 
         /// <summary>As in <see cref="UndeliveredEnd.Again"/>.</summary>
         public bool Again { get; init; }
@@ -162,7 +162,7 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
     public sealed record BackfillCancelled(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 
     /// <summary>The success and failure counters were reset.</summary>
-    public sealed record TallyRestarted(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
+    public sealed record CountersReset(JobId Job, DateTimeOffset At) : JobEvent(Job, At);
 }
 
 /// <summary>An attempt with its node and start time.</summary>

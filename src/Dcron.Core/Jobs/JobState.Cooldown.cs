@@ -9,16 +9,16 @@ public sealed partial record JobState
     public DateTimeOffset? LastRunEnd { get; init; }
 
     /// <summary>Due times before this are skipped. It is rounded up to a whole second, like due times. Null without a cooldown or a previous run.</summary>
-    public DateTimeOffset? CooldownUntil => LastRunEnd is { } end ? WholeSecond((end + Definition.Cooldown).AddTicks(TimeSpan.TicksPerSecond - 1)) : null;
+    public DateTimeOffset? CooldownUntil => LastRunEnd is { } end ? TruncateToSecond((end + Definition.Cooldown).AddTicks(TimeSpan.TicksPerSecond - 1)) : null;
 
     // The end is capped at the time of its report, so that a node whose clock is far ahead cannot block the job.
-    private JobState NoteRunEnd(AttemptResult result, DateTimeOffset at) =>
+    private JobState RecordRunEnd(AttemptResult result, DateTimeOffset at) =>
         Definition.Cooldown == TimeSpan.Zero || result is { Outcome: Outcome.Skipped or Outcome.Cancelled, StartedAt: null }
             ? this
             : this with { LastRunEnd = Instants.Latest(LastRunEnd, Instants.Earlier(result.FinishedAt, at)) };
 
     // After an edit that adds a cooldown, or a restore from the trash, the cooldown counts from the last success or failure.
-    private JobState FollowCooldown(DateTimeOffset at)
+    private JobState SyncCooldownState(DateTimeOffset at)
     {
         if (Definition.Cooldown == TimeSpan.Zero) return LastRunEnd is null ? this : this with { LastRunEnd = null };
         return LastRunEnd is null && Instants.Latest(Counters.LastSuccess, Counters.LastFailure) is { } end

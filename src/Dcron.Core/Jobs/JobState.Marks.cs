@@ -8,8 +8,8 @@ public sealed partial record JobState
     private static JobState ApplyMarked(JobState state, JobEvent.MarkedSucceeded e)
     {
         var (due, suffix) = (e.Execution.Due, e.BackfillId.Length > 0 ? e.BackfillId : e.InPlaceOf);
-        var marked = state.NoteOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At)) with { Recent = state.Recent };
-        return marked.TakePlace(due, suffix, e.At)
-            .Owe(e.Followers, e.At, new UndeliveredEnd(0, due, suffix, Outcome.Succeeded, e.At, e.Followers) { Again = true });
+        var marked = state.RecordOutcome(new LastOutcome(e.Execution, Outcome.Succeeded, e.Reason, e.At)) with { Recent = state.Recent };
+        return marked.SettleJoinManually(due, suffix, e.At)
+            .EnqueueForDependents(e.Dependents, e.At, new UndeliveredEnd(0, due, suffix, Outcome.Succeeded, e.At, e.Dependents) { Again = true });
     }
 }

@@ -9,7 +9,7 @@ namespace Dcron.Core.Jobs;
 public sealed partial record JobState
 {
     /// <summary>How many last outcomes are kept for display.</summary>
-    public const int LastKept = 5;
+    public const int MaxLastOutcomes = 5;
 
     public required JobDefinition Definition { get; init; }
 
@@ -63,14 +63,14 @@ public sealed partial record JobState
     public JobId Name => Definition.Name;
 
     /// <summary>Returns the state with its definition bound to these calendars.</summary>
-    public JobState Bind(CalendarCatalogue calendars)
+    public JobState BindCalendars(CalendarCatalogue calendars)
     {
-        var bound = Definition.Bind(calendars);
+        var bound = Definition.BindCalendars(calendars);
         return ReferenceEquals(bound, Definition) ? this : this with { Definition = bound };
     }
 
     /// <summary>Nothing is planned while a revocation is unconfirmed, because the executor's reply determines what is still due.</summary>
-    public bool Revoking => HasAttempt(AttemptPhase.Revoking);
+    public bool IsRevoking => HasAttempt(AttemptPhase.Revoking);
 
     /// <summary>Whether any open attempt is in this phase. It is called for every job on each change, so it allocates nothing.</summary>
     internal bool HasAttempt(AttemptPhase phase)
@@ -99,13 +99,13 @@ public sealed partial record JobState
             // A per-node line is planned by its node.
             if (Definition.IsLocal) return null;
             var due = Definition.NextDue(Cursor);
-            while (due is { } at && IsTaken(at)) due = Definition.NextDue(at);
+            while (due is { } at && IsPlanned(at)) due = Definition.NextDue(at);
             return due;
         }
     }
 
     /// <summary>The due times after the cursor that must not be planned, because they have or had an execution.</summary>
-    internal IEnumerable<DateTimeOffset> Taken => Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
+    internal IEnumerable<DateTimeOffset> PlannedDueTimes => Open.Where(o => o.IsScheduled && o.Due > Cursor).Select(o => o.Due).Concat(EndedAhead);
 
     /// <summary>Whether the execution belongs to an earlier, deleted job with this name.</summary>
     internal bool IsOrphan(OpenExecution open) => open.Withdrawn && open.Due <= CreatedAt;
@@ -113,7 +113,7 @@ public sealed partial record JobState
     /// <summary>Whether the execution is open and belongs to an earlier job of this name.</summary>
     public bool IsOrphan(ExecutionId id) => Find(id) is { } open && IsOrphan(open);
 
-    internal bool IsTaken(DateTimeOffset due)
+    internal bool IsPlanned(DateTimeOffset due)
     {
         foreach (var open in Open)
             if (open.Due == due && open.IsScheduled) return true;
@@ -153,10 +153,10 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
     public bool IsScheduled => Trigger is Trigger.Schedule or Trigger.CatchUp;
 
     /// <summary>Whether a user requested this run, for now or for a past due time.</summary>
-    public bool IsByHand => Trigger == Trigger.Manual || (Trigger == Trigger.Backfill && InPlaceOf is not null);
+    public bool IsManual => Trigger == Trigger.Manual || (Trigger == Trigger.Backfill && InPlaceOf is not null);
 
     /// <summary>Whether a pause cancels its pending attempts. Manual runs are exempt.</summary>
-    public bool StopsWithPause => !IsByHand;
+    public bool StopsWithPause => !IsManual;
 
     public OpenAttempt? Find(AttemptId id)
     {
@@ -190,7 +190,7 @@ public sealed record OpenAttempt(AttemptId Id, Incarnation On, DateTimeOffset St
     /// <summary>When its node was chosen, or null if unknown.</summary>
     public DateTimeOffset? PlannedAt { get; init; }
 
-    public bool IsOver => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
+    public bool IsFinished => Phase is AttemptPhase.Disarmed or AttemptPhase.Ended;
 
     /// <summary>Whether the attempt is finished and is known not to have started.</summary>
     public bool NeverStarted => Phase == AttemptPhase.Disarmed || Result is { Outcome: Outcome.Skipped };

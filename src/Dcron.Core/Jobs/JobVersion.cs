@@ -6,7 +6,7 @@ public readonly record struct JobVersion(long Revision, DateTimeOffset CreatedAt
     /// <summary>The version of a job that does not exist.</summary>
     public static readonly JobVersion Absent = new(0, DateTimeOffset.UnixEpoch);
 
-    public static JobVersion Of(JobState? job) => job is { Deleted: false } ? new JobVersion(job.Revision, job.CreatedAt) : Absent;
+    public static JobVersion FromState(JobState? job) => job is { Deleted: false } ? new JobVersion(job.Revision, job.CreatedAt) : Absent;
 
-    public static JobVersion Of(JobView job) => new(job.Revision, job.CreatedAt);
+    public static JobVersion FromView(JobView job) => new(job.Revision, job.CreatedAt);
 }

@@ -44,7 +44,7 @@ public sealed record JobView(
     public DateTimeOffset? CooldownUntil { get; init; }
 
     /// <summary>The dependent jobs, sorted by name.</summary>
-    public ImmutableArray<JobId> Followers { get; init; } = [];
+    public ImmutableArray<JobId> Dependents { get; init; } = [];
 
     /// <summary>The latest few due times that have some upstream results but have not run yet.</summary>
     public ImmutableArray<WaitingJoin> Waiting { get; init; } = [];
@@ -56,7 +56,7 @@ public sealed record JobView(
     public string? Fault { get; init; }
 
     /// <summary>Whether any attempt is running.</summary>
-    public bool Runs
+    public bool IsRunning
     {
         get
         {
@@ -74,7 +74,7 @@ public sealed record JobView(
         {
             if (Fault is not null) return "quarantined";
             if (Pause is not null) return "paused";
-            if (Runs) return "running";
+            if (IsRunning) return "running";
 
             var hasNoUpcomingRuns = Next.IsEmpty && Open.IsEmpty && Definition.Schedule is not AfterSchedule;
             return hasNoUpcomingRuns ? "idle" : "active";

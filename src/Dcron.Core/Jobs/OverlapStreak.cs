@@ -5,11 +5,11 @@ namespace Dcron.Core.Jobs;
 /// <summary>Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets to finish.</summary>
 public static class OverlapStreak
 {
-    private const int Length = 3;
-    private static readonly string Prefix = $"{Length} or more runs in a row were";
+    private const int MinLength = 3;
+    private static readonly string Prefix = $"{MinLength} or more runs in a row were";
 
     /// <summary>Whether the overlap policy skipped or replaced an execution.</summary>
-    public static bool Counts(Outcome outcome, string reason) =>
+    public static bool IsOverlapResult(Outcome outcome, string reason) =>
         outcome == Outcome.Skipped ? StoredReason.IsOverlap(reason) : outcome == Outcome.Cancelled && StoredReason.IsReplaced(reason);
 
     /// <summary>Whether the text came from <see cref="Describe"/>.</summary>
@@ -19,7 +19,7 @@ public static class OverlapStreak
     /// <returns>Null if the latest outcomes are not a streak.</returns>
     public static string? Describe(ImmutableArray<LastOutcome> last)
     {
-        if (last.TakeWhile(end => Counts(end.Outcome, end.Reason)).Count() < Length) return null;
+        if (last.TakeWhile(end => IsOverlapResult(end.Outcome, end.Reason)).Count() < MinLength) return null;
         return last[0].Outcome == Outcome.Skipped
             ? $"{Prefix} skipped because an earlier run has not finished"
             : $"{Prefix} replaced before they finished";

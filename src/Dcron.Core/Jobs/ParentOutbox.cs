@@ -15,11 +15,11 @@ public sealed record ParentOutbox(long Epoch, long Number, ImmutableArray<Undeli
     public static readonly ParentOutbox None = new(0, 0, []);
 
     /// <summary>The results that would be evicted by adding this many new ones.</summary>
-    public ImmutableArray<UndeliveredEnd> GivingWay(int ends) => Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
+    public ImmutableArray<UndeliveredEnd> GetEvictedBy(int ends) => Undelivered[..Math.Clamp(Undelivered.Length + ends - MaxUndelivered, 0, Undelivered.Length)];
 }
 
 /// <summary>The result of an execution or a skipped due time, with the dependent jobs that have not acknowledged it.</summary>
-public sealed record UndeliveredEnd(long Number, DateTimeOffset Due, string Suffix, Outcome Outcome, DateTimeOffset At, ImmutableArray<JobId> Followers)
+public sealed record UndeliveredEnd(long Number, DateTimeOffset Due, string Suffix, Outcome Outcome, DateTimeOffset At, ImmutableArray<JobId> Dependents)
 {
     /// <summary>Why the due time was skipped. Null if it was not, or if the first release recorded it.</summary>
     public Cause? Cause { get; init; }

@@ -17,15 +17,15 @@ public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTi
     public bool ByAdministrator { get; init; }
 
     /// <summary>The ID is derived from the label, so each label has at most one rule.</summary>
-    public string Id => IdOf(Label);
+    public string Id => GetId(Label);
 
     /// <summary>A description of the paused jobs, for display.</summary>
-    public string Covers => Label is { } label ? $"all jobs with label {label}" : "all jobs";
+    public string ScopeDescription => Label is { } label ? $"all jobs with label {label}" : "all jobs";
 
-    public static string IdOf(JobLabel? label) =>
-        label is { } l ? StableHash.Of($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture) : AllJobs;
+    public static string GetId(JobLabel? label) =>
+        label is { } l ? StableHash.Compute($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture) : AllJobs;
 
-    public bool Holds(JobDefinition job) => Label is not { } label || label.IsOn(job);
+    public bool AppliesTo(JobDefinition job) => Label is not { } label || label.IsSetOn(job);
 }
 
 /// <summary>All pause rules at one moment.</summary>
@@ -35,8 +35,8 @@ public sealed record PauseRules(long Version, ImmutableArray<PauseRule> Rules)
     public static readonly PauseRules None = new(0, []);
 
     /// <summary>The rule that pauses the job. The rule for all jobs takes precedence over label rules, and older rules over newer ones.</summary>
-    public PauseRule? For(JobDefinition job) =>
-        Rules.IsEmpty ? null : Rules.Where(r => r.Holds(job)).OrderBy(r => r.Label is not null).ThenBy(r => r.At).FirstOrDefault();
+    public PauseRule? FindFor(JobDefinition job) =>
+        Rules.IsEmpty ? null : Rules.Where(r => r.AppliesTo(job)).OrderBy(r => r.Label is not null).ThenBy(r => r.At).FirstOrDefault();
 
     public PauseRule? Find(string id) => Rules.FirstOrDefault(r => r.Id == id);
 

@@ -7,15 +7,15 @@ namespace Dcron.Core.Jobs;
 /// <param name="Packed">Three bits per outcome, with the newest in the lowest bits. This layout is persisted.</param>
 public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcome>
 {
-    public const int Kept = 20;
+    public const int Capacity = 20;
 
-    private const int Bits = 3;
-    private const long One = (1L << Bits) - 1;
-    private const long All = (1L << (Bits * Kept)) - 1;
+    private const int BitsPerOutcome = 3;
+    private const long OutcomeMask = (1L << BitsPerOutcome) - 1;
+    private const long PackedMask = (1L << (BitsPerOutcome * Capacity)) - 1;
 
     public static readonly RecentOutcomes None = new(0);
 
-    public int Count => (64 - BitOperations.LeadingZeroCount((ulong)Packed) + Bits - 1) / Bits;
+    public int Count => (64 - BitOperations.LeadingZeroCount((ulong)Packed) + BitsPerOutcome - 1) / BitsPerOutcome;
 
     public Outcome this[int index]
     {
@@ -23,16 +23,16 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
         {
             ArgumentOutOfRangeException.ThrowIfNegative(index);
             ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(index, Count);
-            return (Outcome)((Packed >> (index * Bits)) & One);
+            return (Outcome)((Packed >> (index * BitsPerOutcome)) & OutcomeMask);
         }
     }
 
     /// <param name="outcomes">Newest first.</param>
-    public static RecentOutcomes Of(IEnumerable<Outcome> outcomes) => outcomes.Take(Kept).Reverse().Aggregate(None, (recent, outcome) => recent.With(outcome));
+    public static RecentOutcomes FromOutcomes(IEnumerable<Outcome> outcomes) => outcomes.Take(Capacity).Reverse().Aggregate(None, (recent, outcome) => recent.With(outcome));
 
-    public RecentOutcomes With(Outcome latest) => new(((Packed << Bits) | (long)latest) & All);
+    public RecentOutcomes With(Outcome latest) => new(((Packed << BitsPerOutcome) | (long)latest) & PackedMask);
 
-    public int Failures() => this.Count(IsFailure);
+    public int CountFailures() => this.Count(IsFailure);
 
     /// <summary>Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.</summary>
     public bool IsFlapping()

@@ -11,15 +11,15 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
     public DateTimeOffset At { get; init; } = Execution.Due;
 
     /// <summary>The maximum number of runs that a job remembers.</summary>
-    public const int Max = 100;
+    public const int MaxCount = 100;
 
     /// <summary>How long a run is remembered.</summary>
-    public static readonly TimeSpan Longest = TimeSpan.FromHours(24);
+    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(24);
 
     /// <param name="inPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
-    public static long FingerprintOf(bool force, RunOverrides overrides, string? inPlaceOf = null)
+    public static long ComputeFingerprint(bool force, RunOverrides overrides, string? inPlaceOf = null)
     {
-        var hash = StableHash.Of(force ? "force" : "");
+        var hash = StableHash.Compute(force ? "force" : "");
         foreach (var (name, value) in overrides.Environment.OrderBy(e => e.Key, StringComparer.Ordinal)) hash = Mix(Mix(hash, name), value);
         foreach (var argument in overrides.Arguments) hash = Mix(hash, "\0" + argument);
         if (inPlaceOf is not null) hash = Mix(hash, "\0\0" + inPlaceOf);
@@ -27,8 +27,8 @@ public sealed record RecentRun(ExecutionId Execution, long Fingerprint)
     }
 
     /// <summary>Prepends a run, and drops those that exceed the age or count limit.</summary>
-    internal static ImmutableArray<RecentRun> With(ImmutableArray<RecentRun> runs, RecentRun added, DateTimeOffset now) =>
-        [added, .. runs.Where(r => r.At > now - Longest).Take(Max - 1)];
+    internal static ImmutableArray<RecentRun> Prepend(ImmutableArray<RecentRun> runs, RecentRun added, DateTimeOffset now) =>
+        [added, .. runs.Where(r => r.At > now - MaxAge).Take(MaxCount - 1)];
 
-    private static ulong Mix(ulong hash, string text) => unchecked(hash * 1_099_511_628_211UL) ^ StableHash.Of(text);
+    private static ulong Mix(ulong hash, string text) => unchecked(hash * 1_099_511_628_211UL) ^ StableHash.Compute(text);
 }

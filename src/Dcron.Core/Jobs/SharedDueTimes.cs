@@ -6,27 +6,27 @@ namespace Dcron.Core.Jobs;
 public sealed class SharedDueTimes(DateTimeOffset after, DateTimeOffset through)
 {
     // These limits bound memory use.
-    private const int MaxOfOneJob = 500_000;
-    private const int MaxInAll = 8_000_000;
+    private const int MaxPerJob = 500_000;
+    private const int MaxTotal = 8_000_000;
 
-    private readonly Dictionary<JobDefinition, long[]?> known = new(new SameTimes());
+    private readonly Dictionary<JobDefinition, long[]?> known = new(new DueTimesComparer());
     private int computed;
 
     /// <summary>Like <see cref="DueTimes.Between"/>, in Unix seconds. Null if there are too many, or a calendar may move them.</summary>
-    public long[]? Of(JobDefinition job)
+    public long[]? GetDueTimes(JobDefinition job)
     {
         if (job.OnExcluded != OnExcluded.Skip) return null;
         if (known.TryGetValue(job, out var shared)) return shared;
-        if (computed > MaxInAll) return null;
+        if (computed > MaxTotal) return null;
 
         var found = new List<long>();
-        foreach (var due in DueTimes.Between(job, after, through).Take(MaxOfOneJob + 1)) found.Add(due.ToUnixTimeSeconds());
+        foreach (var due in DueTimes.Between(job, after, through).Take(MaxPerJob + 1)) found.Add(due.ToUnixTimeSeconds());
         computed += found.Count;
-        return known[job] = found.Count > MaxOfOneJob ? null : [.. found];
+        return known[job] = found.Count > MaxPerJob ? null : [.. found];
     }
 
     /// <summary>Treats jobs as equal if they have the same due times, ignoring calendars.</summary>
-    internal sealed class SameTimes : IEqualityComparer<JobDefinition>
+    internal sealed class DueTimesComparer : IEqualityComparer<JobDefinition>
     {
         public bool Equals(JobDefinition? x, JobDefinition? y) =>
             x!.StartsAt == y!.StartsAt && x.ExpiresAt == y.ExpiresAt && x.Schedule.HasSameTimesAs(y.Schedule);

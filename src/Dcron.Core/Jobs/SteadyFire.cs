@@ -6,27 +6,27 @@ namespace Dcron.Core.Jobs;
 /// <summary>A single-attempt execution of a <see cref="SteadyJob"/>. Times are ticks, to keep it at 40 bytes, because a million may be armed.</summary>
 public readonly record struct SteadyFire(string Node, Incarnation On, long Due, long StartAt, long PlannedAt)
 {
-    internal static SteadyFire Of(OpenAttempt attempt) =>
+    internal static SteadyFire FromAttempt(OpenAttempt attempt) =>
         new(attempt.Id.Node, attempt.On, attempt.Id.Execution.Due.UtcTicks, attempt.StartAt.UtcTicks, attempt.PlannedAt!.Value.UtcTicks);
 
-    internal bool Is(Incarnation on, AttemptId id) =>
+    internal bool Matches(Incarnation on, AttemptId id) =>
         Due == id.Execution.Due.UtcTicks && On == on && Node == id.Node && id is { Number: 1, Execution.Suffix: "" };
 
-    internal AttemptId IdIn(JobId job) => new(ExecutionId.Scheduled(job, Instant(Due)), Node, 1);
+    internal AttemptId GetAttemptId(JobId job) => new(ExecutionId.Scheduled(job, FromTicks(Due)), Node, 1);
 
     internal OpenExecution ToExecution(JobId job, long revision, AttemptResult? result)
     {
-        var (id, phase) = (IdIn(job), result is null ? AttemptPhase.Armed : AttemptPhase.Ended);
-        return new(id.Execution, Trigger.Schedule, revision, [new OpenAttempt(id, On, Instant(StartAt), phase, result) { PlannedAt = Instant(PlannedAt) }]);
+        var (id, phase) = (GetAttemptId(job), result is null ? AttemptPhase.Armed : AttemptPhase.Ended);
+        return new(id.Execution, Trigger.Schedule, revision, [new OpenAttempt(id, On, FromTicks(StartAt), phase, result) { PlannedAt = FromTicks(PlannedAt) }]);
     }
 
-    private static DateTimeOffset Instant(long ticks) => new(ticks, TimeSpan.Zero);
+    private static DateTimeOffset FromTicks(long ticks) => new(ticks, TimeSpan.Zero);
 }
 
 /// <summary>A successful execution of a <see cref="SteadyJob"/>.</summary>
 public readonly record struct SteadyEnd(JobId Job, long Revision, SteadyFire Fire, AttemptResult Result, DateTimeOffset At)
 {
-    public AttemptId Attempt => Fire.IdIn(Job);
+    public AttemptId Attempt => Fire.GetAttemptId(Job);
 
     /// <summary>The journal events for this result, in write order.</summary>
     public (JobEvent.AttemptFinished Finished, JobEvent.ExecutionEnded Ended) ToEvents()

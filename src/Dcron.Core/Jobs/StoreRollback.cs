@@ -8,5 +8,5 @@ public sealed record StoreRollback(DateTimeOffset At, DateTimeOffset Through)
     // Allows for clock skew between nodes, and for attempts that the scheduler armed while it was stopping.
     private static readonly TimeSpan Margin = TimeSpan.FromSeconds(2);
 
-    public static StoreRollback Of(DateTimeOffset at, TimeSpan armAhead) => new(at, JobState.WholeSecond(at + armAhead + Margin));
+    public static StoreRollback Create(DateTimeOffset at, TimeSpan armAhead) => new(at, JobState.TruncateToSecond(at + armAhead + Margin));
 }

@@ -4,61 +4,61 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Links;
 
 /// <summary>Manages linked executors from the gateways' reports: which are admitted or barred, which gateway reaches each, and when an executor's work may move. Work moves one lease period after every gateway has stopped renewing its lease. This class does no I/O.</summary>
-/// <param name="own">The gateway on the active scheduler's node.</param>
-public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan lease, LinkTimeouts patience)
+/// <param name="localGateway">The gateway on the active scheduler's node.</param>
+public sealed class ExecutorRegistration(Incarnation localGateway, long term, TimeSpan lease, LinkTimeouts timeouts)
 {
     /// <summary>A gateway that has been silent for more seconds than this may have executors that no other gateway reaches.</summary>
-    private const int AnswersWithin = 2;
+    private const int MaxReportAgeSeconds = 2;
 
-    private readonly Dictionary<Incarnation, Hub> hubs = [];
+    private readonly Dictionary<Incarnation, GatewayState> gateways = [];
     private readonly Dictionary<Incarnation, Incarnation?> routes = [];
     private readonly Dictionary<Incarnation, long> absentSince = [];
-    private readonly Dictionary<Incarnation, long> barredIn = [];
+    private readonly Dictionary<Incarnation, long> barredInVersion = [];
     private readonly Dictionary<Incarnation, TimeSpan> unconfirmedSince = [];
-    private long seconds;
+    private long elapsedSeconds;
 
-    public ExecutorRegistry Roll { get; private set; } = ExecutorRegistry.Empty;
+    public ExecutorRegistry Registry { get; private set; } = ExecutorRegistry.Empty;
 
     /// <summary>Applies a change that has been written to the journal.</summary>
     public void Apply(RegistryChange change)
     {
-        Roll = Roll.With(change);
-        foreach (var bar in change.Barred) barredIn[bar.Process] = change.Version;
+        Registry = Registry.With(change);
+        foreach (var bar in change.Barred) barredInVersion[bar.Process] = change.Version;
         foreach (var process in change.Gone)
         {
             routes.Remove(process);
             absentSince.Remove(process);
-            barredIn.Remove(process);
+            barredInVersion.Remove(process);
             unconfirmedSince.Remove(process);
         }
     }
 
     /// <summary>Sets the scheduler nodes to expect reports from: all that could renew an execution lease.</summary>
-    public void Await(IEnumerable<Incarnation> schedulerNodes)
+    public void SetGateways(IEnumerable<Incarnation> schedulerNodes)
     {
-        HashSet<Incarnation> all = [own, .. schedulerNodes];
-        foreach (var gone in hubs.Keys.Except(all).ToList()) hubs.Remove(gone);
-        foreach (var hub in all) hubs.TryAdd(hub, new Hub(new ConnectionsReport(hub, 0, [], [], []), [], HeardAt: null));
+        HashSet<Incarnation> all = [localGateway, .. schedulerNodes];
+        foreach (var gone in gateways.Keys.Except(all).ToList()) gateways.Remove(gone);
+        foreach (var hub in all) gateways.TryAdd(hub, new GatewayState(new ConnectionsReport(hub, 0, [], [], []), [], ReportedAt: null));
     }
 
-    public void Note(ConnectionsReport told)
+    public void RecordReport(ConnectionsReport report)
     {
-        if (!hubs.TryGetValue(told.From, out var before)) return;
+        if (!gateways.TryGetValue(report.From, out var before)) return;
         // After a network partition, the executors also need time to reconnect.
-        if (seconds - before.HeardAt > AnswersWithin) absentSince.Clear();
-        hubs[told.From] = new Hub(told, told.Absent.ToDictionary(a => a.Process), seconds);
+        if (elapsedSeconds - before.ReportedAt > MaxReportAgeSeconds) absentSince.Clear();
+        gateways[report.From] = new GatewayState(report, report.Absent.ToDictionary(a => a.Process), elapsedSeconds);
     }
 
     /// <summary>Called once per second.</summary>
-    public void Tick() => seconds++;
+    public void Tick() => elapsedSeconds++;
 
     /// <summary>The executors whose route has changed since the last call, each with its gateway. The gateway is null if none reaches it.</summary>
-    public List<(LinkedNode Node, Incarnation? Hub)> TakeRoutes()
+    public List<(LinkedNode Node, Incarnation? Hub)> TakeChangedRoutes()
     {
         List<(LinkedNode, Incarnation?)> changed = [];
-        foreach (var node in Roll.Admitted.Values)
+        foreach (var node in Registry.Admitted.Values)
         {
-            var hub = HubOf(node);
+            var hub = FindGateway(node);
             if (routes.TryGetValue(node.Process, out var before) && before == hub) continue;
             routes[node.Process] = hub;
             changed.Add((node, hub));
@@ -70,44 +70,44 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
     /// <summary>The next registry change to write, or null if there is none.</summary>
     /// <param name="now">The time on a monotonic clock.</param>
     /// <param name="listNumber">The version of the membership table, or 0 if there is none.</param>
-    public RegistryStep? Decide(TimeSpan now, long listNumber)
+    public RegistryStep? DecideNextChange(TimeSpan now, long listNumber)
     {
         Dictionary<Incarnation, string> bars = [];
         List<Absence> gone = [];
-        foreach (var node in Roll.Nodes.Values)
+        foreach (var node in Registry.Nodes.Values)
         {
-            var isHeard = HubOf(node) is not null;
+            var isHeard = FindGateway(node) is not null;
             if (isHeard) absentSince.Remove(node.Process);
-            if (Roll.Barred.ContainsKey(node.Process))
+            if (Registry.Barred.ContainsKey(node.Process))
             {
-                if (HasNoWarrant(node, now)) gone.Add(new Absence(node.Process));
+                if (HasLeaseExpired(node, now)) gone.Add(new Absence(node.Process));
             }
-            else if (!isHeard && EndOf(node) is { } end) gone.Add(end);
+            else if (!isHeard && FindConfirmedStop(node) is { } end) gone.Add(end);
             else if (!isHeard && IsOverdue(node)) bars[node.Process] = "no scheduler node received its heartbeats";
         }
 
-        foreach (var bar in hubs.Values.SelectMany(hub => hub.Told.Downed).Where(bar => IsAdmitted(bar.Process))) bars[bar.Process] = bar.Why;
-        var version = Roll.Version + 1;
-        ImmutableArray<LinkedNode> added = [.. Answer(bars).Select(node => node with { Ticket = version, ListNumber = listNumber })];
+        foreach (var bar in gateways.Values.SelectMany(hub => hub.Report.Downed).Where(bar => IsAdmitted(bar.Process))) bars[bar.Process] = bar.Why;
+        var version = Registry.Version + 1;
+        ImmutableArray<LinkedNode> added = [.. ProcessAdmissionRequests(bars).Select(node => node with { Ticket = version, ListNumber = listNumber })];
         if (added.IsEmpty && bars.Count == 0 && gone.Count == 0) return null;
-        var change = new RegistryChange(Roll.Version, version, added, [.. bars.Select(b => new Bar(b.Key, b.Value))], [.. gone.Select(g => g.Process)]);
+        var change = new RegistryChange(Registry.Version, version, added, [.. bars.Select(b => new BarredExecutor(b.Key, b.Value))], [.. gone.Select(g => g.Process)]);
         return new RegistryStep(change, [.. gone]);
     }
 
     // Rejections also go through the journal, which fences a scheduler whose term has ended.
-    private List<LinkedNode> Answer(Dictionary<Incarnation, string> bars)
+    private List<LinkedNode> ProcessAdmissionRequests(Dictionary<Incarnation, string> bars)
     {
-        var (added, bytes) = (new List<LinkedNode>(), Roll.Bytes);
-        var calls = hubs.Values.Where(hub => hub.Told.Version == Roll.Version).SelectMany(hub => hub.Told.Calls);
+        var (added, bytes) = (new List<LinkedNode>(), Registry.Bytes);
+        var calls = gateways.Values.Where(hub => hub.Report.Version == Registry.Version).SelectMany(hub => hub.Report.Calls);
         foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name))
         {
             if (obeyed > term && IsAdmitted(node.Process))
                 bars[node.Process] = "the store is older than the state this executor last saw, possibly after a restore";
-            if (Roll.Nodes.ContainsKey(node.Process) || (bytes += node.Bytes()) > ExecutorRegistry.MaxBytes) continue;
+            if (Registry.Nodes.ContainsKey(node.Process) || (bytes += node.EstimateSize()) > ExecutorRegistry.MaxBytes) continue;
             if (node.Ticket != 0) bars[node.Process] = "the cluster continued without it";
-            else if (Roll.Admitted.TryGetValue(node.Name, out var earlier))
+            else if (Registry.Admitted.TryGetValue(node.Name, out var earlier))
             {
-                if (!hubs.Values.All(hub => Misses(hub, earlier) || seconds - (hub.HeardAt ?? 0) > patience.Silent)) continue;
+                if (!gateways.Values.All(hub => ReportsAbsent(hub, earlier) || elapsedSeconds - (hub.ReportedAt ?? 0) > timeouts.Silent)) continue;
                 bars[earlier.Process] = "it was replaced by a new process with the same name";
             }
 
@@ -117,46 +117,46 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         return added;
     }
 
-    private bool IsAdmitted(Incarnation process) => Roll.Nodes.ContainsKey(process) && !Roll.Barred.ContainsKey(process);
+    private bool IsAdmitted(Incarnation process) => Registry.Nodes.ContainsKey(process) && !Registry.Barred.ContainsKey(process);
 
-    private Incarnation? HubOf(LinkedNode node)
+    private Incarnation? FindGateway(LinkedNode node)
     {
-        if (Hears(own, node)) return own;
-        if (routes.GetValueOrDefault(node.Process) is { } present && Hears(present, node)) return present;
-        foreach (var hub in hubs.Keys)
-            if (Hears(hub, node)) return hub;
+        if (IsConnectedVia(localGateway, node)) return localGateway;
+        if (routes.GetValueOrDefault(node.Process) is { } present && IsConnectedVia(present, node)) return present;
+        foreach (var hub in gateways.Keys)
+            if (IsConnectedVia(hub, node)) return hub;
         return null;
     }
 
-    private bool Hears(Incarnation process, LinkedNode node) =>
-        hubs.TryGetValue(process, out var hub) && seconds - hub.HeardAt <= patience.Silent && hub.Told.Version >= node.Ticket && !Misses(hub, node);
+    private bool IsConnectedVia(Incarnation process, LinkedNode node) =>
+        gateways.TryGetValue(process, out var hub) && elapsedSeconds - hub.ReportedAt <= timeouts.Silent && hub.Report.Version >= node.Ticket && !ReportsAbsent(hub, node);
 
-    private static bool Misses(Hub hub, LinkedNode node) => hub.Absent.ContainsKey(node.Process);
+    private static bool ReportsAbsent(GatewayState hub, LinkedNode node) => hub.Absent.ContainsKey(node.Process);
 
     // An executor has stopped if it announced its shutdown, or if most gateways find its port closed and none is connected to it.
-    private Absence? EndOf(LinkedNode node)
+    private Absence? FindConfirmedStop(LinkedNode node)
     {
-        var ends = hubs.Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process)).Where(absence => absence?.StoppedBy is not null).ToList();
+        var ends = gateways.Values.Select(hub => hub.Absent.GetValueOrDefault(node.Process)).Where(absence => absence?.StoppedBy is not null).ToList();
         if (ends.Find(end => end!.HasLeft) is { } left) return left;
-        return 2 * ends.Count > hubs.Count && hubs.Values.All(hub => Misses(hub, node)) ? ends.MaxBy(end => end!.StoppedBy) : null;
+        return 2 * ends.Count > gateways.Count && gateways.Values.All(hub => ReportsAbsent(hub, node)) ? ends.MaxBy(end => end!.StoppedBy) : null;
     }
 
     // Requires fresh reports from all gateways, so that an isolated scheduler does not down every executor just before it stops.
     private bool IsOverdue(LinkedNode node)
     {
-        absentSince.TryAdd(node.Process, seconds);
-        return seconds - absentSince[node.Process] > patience.Absent + 2 * LinkTimeouts.SpreadOf(Roll.Nodes.Count).TotalSeconds
-            && hubs.Values.All(hub => seconds - hub.HeardAt <= AnswersWithin);
+        absentSince.TryAdd(node.Process, elapsedSeconds);
+        return elapsedSeconds - absentSince[node.Process] > timeouts.Absent + 2 * LinkTimeouts.GetReconnectWindow(Registry.Nodes.Count).TotalSeconds
+            && gateways.Values.All(hub => elapsedSeconds - hub.ReportedAt <= MaxReportAgeSeconds);
     }
 
-    private bool HasNoWarrant(LinkedNode node, TimeSpan now)
+    private bool HasLeaseExpired(LinkedNode node, TimeSpan now)
     {
-        if (hubs.Values.All(hub => hub.Told.Version >= barredIn[node.Process])) unconfirmedSince.TryAdd(node.Process, now);
-        return unconfirmedSince.TryGetValue(node.Process, out var since) && now - since >= lease && now - since >= node.Warrant;
+        if (gateways.Values.All(hub => hub.Report.Version >= barredInVersion[node.Process])) unconfirmedSince.TryAdd(node.Process, now);
+        return unconfirmedSince.TryGetValue(node.Process, out var since) && now - since >= lease && now - since >= node.Lease;
     }
 
-    private sealed record Hub(ConnectionsReport Told, Dictionary<Incarnation, Absence> Absent, long? HeardAt);
+    private sealed record GatewayState(ConnectionsReport Report, Dictionary<Incarnation, Absence> Absent, long? ReportedAt);
 }
 
-/// <param name="Ends">How each executor that this change removes has stopped.</param>
-public sealed record RegistryStep(RegistryChange Change, ImmutableArray<Absence> Ends);
+/// <param name="Removals">How each executor that this change removes has stopped.</param>
+public sealed record RegistryStep(RegistryChange Change, ImmutableArray<Absence> Removals);

@@ -31,7 +31,7 @@ public sealed class ExecutorRegistry
     public int Bytes { get; private init; }
 
     /// <summary>The whole registry as a change from the empty one.</summary>
-    public RegistryChange Whole() => new(0, Version, [.. nodes.Values], [.. barred.Select(b => new Bar(b.Key, b.Value))], []);
+    public RegistryChange ToFullChange() => new(0, Version, [.. nodes.Values], [.. barred.Select(b => new BarredExecutor(b.Key, b.Value))], []);
 
     /// <summary>Applies a change. Returns this registry unchanged if the change is for another version.</summary>
     public ExecutorRegistry With(RegistryChange change)
@@ -39,12 +39,12 @@ public sealed class ExecutorRegistry
         if (change.Version == Version || (change.Since != 0 && change.Since != Version)) return this;
         var from = change.Since == 0 ? Empty : this;
         var (next, nextBarred) = (from.nodes.ToDictionary(), from.barred.ToDictionary());
-        var bytes = from.Bytes + change.Added.Sum(n => n.Bytes());
+        var bytes = from.Bytes + change.Added.Sum(n => n.EstimateSize());
         foreach (var node in change.Added) next[node.Process] = node;
         foreach (var bar in change.Barred) nextBarred[bar.Process] = bar.Why;
         foreach (var process in change.Gone)
         {
-            if (next.Remove(process, out var gone)) bytes -= gone.Bytes();
+            if (next.Remove(process, out var gone)) bytes -= gone.EstimateSize();
             nextBarred.Remove(process);
         }
 
@@ -55,7 +55,7 @@ public sealed class ExecutorRegistry
 /// <summary>An entry in the registry's journal.</summary>
 /// <param name="Since">The version that the change applies to, or 0 if it contains the whole registry.</param>
 /// <param name="Gone">The executors to remove, which can no longer start work.</param>
-public sealed record RegistryChange(long Since, long Version, ImmutableArray<LinkedNode> Added, ImmutableArray<Bar> Barred, ImmutableArray<Incarnation> Gone);
+public sealed record RegistryChange(long Since, long Version, ImmutableArray<LinkedNode> Added, ImmutableArray<BarredExecutor> Barred, ImmutableArray<Incarnation> Gone);
 
 /// <param name="Why">A clause, such as "it has crashed".</param>
-public sealed record Bar(Incarnation Process, string Why);
+public sealed record BarredExecutor(Incarnation Process, string Why);

@@ -5,34 +5,34 @@ namespace Dcron.Core.Links;
 /// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees. The view of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster can never confirm alone.</summary>
 public sealed class GatewayViews
 {
-    private readonly Dictionary<string, GatewayView> open = [];
+    private readonly Dictionary<string, GatewayView> connectedViews = [];
     private GatewayView? latest;
 
     /// <summary>The gateways' addresses, lowest first.</summary>
-    public ImmutableArray<string> Hubs { get; private set; } = [];
+    public ImmutableArray<string> Gateways { get; private set; } = [];
 
-    public ImmutableArray<string> Coming { get; private set; } = [];
+    public ImmutableArray<string> JoiningGateways { get; private set; } = [];
 
-    public TimeSpan Spread => latest?.Spread ?? TimeSpan.Zero;
+    public TimeSpan ReconnectWindow => latest?.Spread ?? TimeSpan.Zero;
 
-    public void Note(GatewayView view)
+    public void RecordView(GatewayView view)
     {
-        open[view.Self] = view;
+        connectedViews[view.Self] = view;
         if (latest is null || view.Term >= latest.Term) latest = view;
-        Gather(latest);
+        MergeViews(latest);
     }
 
-    public void Closed(string hub)
+    public void OnConnectionClosed(string hub)
     {
-        if (!open.Remove(hub) || latest is null) return;
+        if (!connectedViews.Remove(hub) || latest is null) return;
         // Prefer a connected gateway's view to the last view of one that has died.
-        latest = open.Values.FirstOrDefault(view => view.Term == latest.Term) ?? latest;
-        Gather(latest);
+        latest = connectedViews.Values.FirstOrDefault(view => view.Term == latest.Term) ?? latest;
+        MergeViews(latest);
     }
 
-    private void Gather(GatewayView first)
+    private void MergeViews(GatewayView first)
     {
-        Hubs = [.. first.Hubs.Union(open.Values.SelectMany(view => view.Hubs))];
-        Coming = [.. first.Coming.Concat(open.Values.SelectMany(view => view.Coming)).Except(Hubs)];
+        Gateways = [.. first.Hubs.Union(connectedViews.Values.SelectMany(view => view.Hubs))];
+        JoiningGateways = [.. first.Coming.Concat(connectedViews.Values.SelectMany(view => view.Coming)).Except(Gateways)];
     }
 }

@@ -9,5 +9,5 @@ public sealed record LinkTimeouts(int Silent, int Absent)
     public int Broken => Silent + 2;
 
     /// <summary>The period over which executors connect to a new scheduler node, which allows it 2 ms per handshake.</summary>
-    public static TimeSpan SpreadOf(int executors) => TimeSpan.FromSeconds(executors / 500);
+    public static TimeSpan GetReconnectWindow(int executors) => TimeSpan.FromSeconds(executors / 500);
 }

@@ -10,10 +10,10 @@ namespace Dcron.Core.Links;
 /// <param name="Version">The Dcron release that it runs.</param>
 /// <param name="Warrant">How long it continues to start work after its last lease renewal.</param>
 public sealed record LinkedNode(
-    Incarnation Process, string Name, string Address, ImmutableSortedDictionary<string, string> Tags, string Version, TimeSpan Warrant)
+    Incarnation Process, string Name, string Address, ImmutableSortedDictionary<string, string> Tags, string Version, TimeSpan Lease)
 {
     /// <summary>Members have 32-bit process IDs, so IDs from this value up never collide with theirs.</summary>
-    public const long FirstProcess = 1L << 32;
+    public const long MinProcessId = 1L << 32;
 
     /// <summary>The registry version that admitted the process, or 0 if none has. A process is admitted only once.</summary>
     public long Ticket { get; init; }
@@ -22,11 +22,11 @@ public sealed record LinkedNode(
     public long ListNumber { get; init; }
 
     /// <summary>An upper bound of its serialized size.</summary>
-    public int Bytes() => 80 + Name.Length + Address.Length + Version.Length + BytesOf(Tags);
+    public int EstimateSize() => 80 + Name.Length + Address.Length + Version.Length + EstimateTagsSize(Tags);
 
-    public static int BytesOf(ImmutableSortedDictionary<string, string> tags) => tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
+    public static int EstimateTagsSize(ImmutableSortedDictionary<string, string> tags) => tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
     /// <summary>Whether scheduler nodes from before the cluster was re-formed may still be running behind a network partition and renewing its lease.</summary>
-    public bool MayFollowOthers(MemberList? list) =>
+    public bool MayHaveLeaseFromOldCluster(MemberList? list) =>
         list is not null && list.Changes.Any(c => c is { Kind: ListChangeKind.Founded, Free: false } && c.Number > ListNumber);
 }

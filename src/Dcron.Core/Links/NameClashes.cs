@@ -7,7 +7,7 @@ namespace Dcron.Core.Links;
 public sealed class NameClashes(LinkTimeouts timeouts)
 {
     /// <summary>A rejected executor retries every second, so this much silence ends the clash.</summary>
-    private const int OverAfterSeconds = 10;
+    private const int ExpirySeconds = 10;
 
     private readonly Dictionary<string, Clash> byName = [];
     private long seconds;
@@ -18,7 +18,7 @@ public sealed class NameClashes(LinkTimeouts timeouts)
             $"The machine at {one.Value.Host} is rejected, and runs only its plain crontab lines, without history. Stop dcrond there. "
             + "To add it as a node of its own, join it with an empty data directory and another name, or set dcron.node.name.");
 
-    public void NoteRefusal(string name, string host)
+    public void RecordRefusal(string name, string host)
     {
         if (byName.TryGetValue(name, out var known)) byName[name] = known with { Host = host, Last = seconds };
         else if (byName.Count < NodeProblems.MaxCauses) byName[name] = new Clash(host, seconds, seconds);
@@ -29,7 +29,7 @@ public sealed class NameClashes(LinkTimeouts timeouts)
     {
         seconds++;
         foreach (var (name, clash) in byName)
-            if (seconds - clash.Last > OverAfterSeconds) byName.Remove(name);
+            if (seconds - clash.Last > ExpirySeconds) byName.Remove(name);
     }
 
     private sealed record Clash(string Host, long First, long Last);

@@ -12,7 +12,7 @@ public sealed record RegistryUpdate(Incarnation To, long Term, RegistryChange Ch
 /// <param name="Absent">The registered executors that it has no contact with.</param>
 /// <param name="Downed">The executors that an operator has downed.</param>
 public sealed record ConnectionsReport(Incarnation From, long Version, ImmutableArray<LinkCall> Calls, ImmutableArray<Absence> Absent,
-    ImmutableArray<Bar> Downed);
+    ImmutableArray<BarredExecutor> Downed);
 
 /// <param name="StoppedBy">The time, by the executor's clock, after which it started nothing, as shown by its shutdown notice or closed port. Null if it is merely silent.</param>
 /// <param name="HasLeft">Whether the executor announced its shutdown.</param>

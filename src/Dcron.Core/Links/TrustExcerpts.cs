@@ -7,12 +7,12 @@ namespace Dcron.Core.Links;
 /// <summary>The part of the cluster's trust list that a linked executor needs: everything except other executors that are not revoked.</summary>
 public sealed class TrustExcerpts(ClusterTrust whole)
 {
-    private readonly ImmutableArray<TrustedNode> common = [.. whole.Nodes.Where(ConcernsAll)];
-    private readonly ILookup<string, TrustedNode> others = whole.Nodes.Where(node => !ConcernsAll(node)).ToLookup(node => node.Name);
+    private readonly ImmutableArray<TrustedNode> common = [.. whole.Nodes.Where(IsRelevantToAllNodes)];
+    private readonly ILookup<string, TrustedNode> others = whole.Nodes.Where(node => !IsRelevantToAllNodes(node)).ToLookup(node => node.Name);
 
     public long Version => whole.Version;
 
-    public ClusterTrust For(string node) => whole with { Nodes = [.. common, .. others[node]] };
+    public ClusterTrust ForNode(string node) => whole with { Nodes = [.. common, .. others[node]] };
 
-    private static bool ConcernsAll(TrustedNode node) => node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];
+    private static bool IsRelevantToAllNodes(TrustedNode node) => node.RevokedAt is not null || node.Roles is not [NodeRoles.Executor];
 }

@@ -5,78 +5,78 @@ namespace Dcron.Core.Membership;
 
 /// <summary>Decides whether a scheduler node outside a cluster joins one or forms a new one. It forms one only if no member is alive.</summary>
 /// <param name="seeds">Addresses at which a cluster without a membership table may be running.</param>
-/// <param name="mayPause">The longest silence after which a node still counts as alive.</param>
-internal sealed class ClusterDiscovery(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan mayPause)
+/// <param name="acceptablePause">The longest silence after which a node still counts as alive.</param>
+internal sealed class ClusterDiscovery(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan acceptablePause)
 {
     /// <summary>A node whose heartbeat has not advanced for this long counts as dead.</summary>
-    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HeartbeatTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The shorter timeout for when a new process has taken over each node's address.</summary>
-    private static readonly TimeSpan QuietInPlace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ReplacedNodeTimeout = TimeSpan.FromSeconds(3);
 
     /// <summary>A cluster without a membership table may be running at the seeds, and can be slow to admit a node.</summary>
-    private static readonly TimeSpan AskSeedsFor = TimeSpan.FromSeconds(20);
+    private static readonly TimeSpan SeedTimeout = TimeSpan.FromSeconds(20);
 
-    private static readonly TimeSpan JoinAgain = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan JoinRetryInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>The shorter retry interval for when a new address has appeared.</summary>
-    private static readonly TimeSpan JoinOthers = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NewAddressJoinInterval = TimeSpan.FromSeconds(1);
 
-    private ImmutableArray<string> asked = [];
-    private TimeSpan? since;
-    private long? listed;
+    private ImmutableArray<string> lastJoinAddresses = [];
+    private TimeSpan? observingSince;
+    private long? lastTableVersion;
     private TimeSpan? joinedAt;
 
-    public SearchStep? Next(MemberList? list, MembershipObservation look, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
+    public SearchStep? NextStep(MemberList? list, MembershipObservation observation, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
     {
         // Restart the wait after a table change, because its writer is about to send a heartbeat.
-        if (since is null || list?.Number != listed) (since, listed) = (look.StartedAt, list?.Number);
-        if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.OfAnother(list.Name, clusterName));
-        var lately = now - MembershipCoordinator.LookCounts - look.Took;
+        if (observingSince is null || list?.Number != lastTableVersion) (observingSince, lastTableVersion) = (observation.StartedAt, list?.Number);
+        if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
+        var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
-        var members = beats.All.Where(b => b.Belongs && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)).ToList();
-        var living = members.FindAll(b => beats.MovedAt(b.Node.Process) > lately);
+        var members = beats.All.Where(b => b.IsInCluster && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)).ToList();
+        var living = members.FindAll(b => beats.LastAdvancedAt(b.Node.Process) > lately);
         // A downed node keeps sending heartbeats until it reads that it was downed.
-        living.RemoveAll(b => list?.TakingOut(b.Node.Process) is not null);
+        living.RemoveAll(b => list?.FindDowning(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
                 $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
                 + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine");
         // Only nodes with a store heartbeat matter. One that cannot reach the store can neither continue nor admit a node that could.
-        if (living.Count > 0) return Join([.. living.Select(b => b.Node.Address)], now);
+        if (living.Count > 0) return JoinIfDue([.. living.Select(b => b.Node.Address)], now);
 
-        var quiet = look.StartedAt - QuietSince(members, beats, since.Value);
-        if (list?.MayHaveGoneBack ?? !look.StoreIsNew)
+        var quiet = observation.StartedAt - LastMemberHeartbeat(members, beats, observingSince.Value);
+        if (list?.MayHaveRolledBack ?? !observation.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
-            var patience = mayPause > AskSeedsFor ? mayPause : AskSeedsFor;
-            if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : patience)) return others.IsEmpty ? null : Join(others, now);
-            if (list is null) return new SearchStep.Found("no other scheduler node responded", AllAreDead: false);
+            var seedTimeout = acceptablePause > SeedTimeout ? acceptablePause : SeedTimeout;
+            if (quiet < (others.All(a => IsAddressReused(a, default, beats)) ? ReplacedNodeTimeout : seedTimeout)) return others.IsEmpty ? null : JoinIfDue(others, now);
+            if (list is null) return new SearchStep.FormCluster("no other scheduler node responded", AllAreDead: false);
         }
 
         if (list is null || list.Members.IsEmpty)
-            return new SearchStep.Found(list is null ? "the store is new" : "all previous members had left", AllAreDead: true);
-        var areDead = list.Members.All(m => IsTaken(m.Address, m.Process, beats));
-        return quiet >= (areDead ? QuietInPlace : Quiet) ? new SearchStep.Found("none of the previous scheduler nodes was still running", areDead) : null;
+            return new SearchStep.FormCluster(list is null ? "the store is new" : "all previous members had left", AllAreDead: true);
+        var areDead = list.Members.All(m => IsAddressReused(m.Address, m.Process, beats));
+        return quiet >= (areDead ? ReplacedNodeTimeout : HeartbeatTimeout) ? new SearchStep.FormCluster("none of the previous scheduler nodes was still running", areDead) : null;
     }
 
     // The time of the last heartbeat of any member.
-    private static TimeSpan QuietSince(List<ListBeat> members, HeartbeatMonitor beats, TimeSpan since) =>
-        members.Select(b => beats.MovedAt(b.Node.Process) ?? since).Append(since).Max();
+    private static TimeSpan LastMemberHeartbeat(List<StoreHeartbeat> members, HeartbeatMonitor beats, TimeSpan since) =>
+        members.Select(b => beats.LastAdvancedAt(b.Node.Process) ?? since).Append(since).Max();
 
     // If another process is searching for a cluster from that address, the previous one must have released its port.
-    private bool IsTaken(string address, Incarnation by, HeartbeatMonitor beats)
+    private bool IsAddressReused(string address, Incarnation by, HeartbeatMonitor beats)
     {
         if (address == self.Address) return true;
 
-        var newcomers = beats.All.Where(beat => !beat.Belongs && beat.Node.Address == address && beat.Node.Process != by);
-        return newcomers.Any(beat => beats.MovedAt(beat.Node.Process) is not null);
+        var newcomers = beats.All.Where(beat => !beat.IsInCluster && beat.Node.Address == address && beat.Node.Process != by);
+        return newcomers.Any(beat => beats.LastAdvancedAt(beat.Node.Process) is not null);
     }
 
-    private SearchStep.Join? Join(ImmutableArray<string> addresses, TimeSpan now)
+    private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
-        if (now - joinedAt < (addresses.All(asked.Contains) ? JoinAgain : JoinOthers)) return null;
-        (joinedAt, asked) = (now, addresses);
+        if (now - joinedAt < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval)) return null;
+        (joinedAt, lastJoinAddresses) = (now, addresses);
         return new SearchStep.Join(addresses);
     }
 }
@@ -86,7 +86,7 @@ internal abstract record SearchStep
     public sealed record Join(ImmutableArray<string> Addresses) : SearchStep;
 
     /// <param name="AllAreDead">Whether all previous scheduler nodes are known to be dead.</param>
-    public sealed record Found(string Why, bool AllAreDead) : SearchStep;
+    public sealed record FormCluster(string Why, bool AllAreDead) : SearchStep;
 
     public sealed record GiveUp(string Why) : SearchStep;
 }

@@ -6,7 +6,7 @@ public static class EvictionRule
     /// <param name="schedulers">The scheduler nodes in this node's own cluster state.</param>
     /// <param name="answers">The scheduler nodes' answers in this round.</param>
     /// <param name="isQuarantined">A scheduler node has quarantined this node, and none has confirmed it since.</param>
-    public static EvictionVerdict Judge(IReadOnlyList<KnownScheduler> schedulers, IReadOnlyList<MembershipAnswer> answers, bool isQuarantined)
+    public static EvictionVerdict Decide(IReadOnlyList<KnownScheduler> schedulers, IReadOnlyList<MembershipAnswer> answers, bool isQuarantined)
     {
         var confirming = answers.Where(a => a.IsMember).Select(a => a.Address).ToHashSet();
         if (confirming.Count == 0) return answers.Count > 0 || isQuarantined ? EvictionVerdict.Removed : EvictionVerdict.Undecided;

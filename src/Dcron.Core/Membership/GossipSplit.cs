@@ -6,46 +6,46 @@ namespace Dcron.Core.Membership;
 internal sealed class GossipSplit(ListedNode self)
 {
     /// <summary>Gossip would have introduced a new member long before this.</summary>
-    private static readonly TimeSpan UnseenFor = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan UnseenTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>The last resort, so it leaves time for the other rules, and for slow convergence in a large cluster.</summary>
-    private static readonly TimeSpan JoiningFor = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan JoiningTimeout = TimeSpan.FromSeconds(30);
 
     private TimeSpan? apartSince;
     private TimeSpan? unseenSince;
     private TimeSpan? joiningSince;
 
     /// <summary>Why this node, which is in the membership table, must shut down. Null if it can stay.</summary>
-    /// <param name="isQuiet">Whether no member is silent or refusing connections.</param>
-    public string? WhyEnd(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
+    /// <param name="isStable">Whether no member is silent or refusing connections.</param>
+    public string? WhyMustStop(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isStable, TimeSpan now)
     {
         var own = gossip.Find(self.Process);
         var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || IsAlive(m, beats, now));
         apartSince = own is not null && first is not null && gossip.Find(first.Process) is null ? apartSince ?? now : null;
-        if (now - apartSince > UnseenFor) return "the cluster has split, and the first node in the membership table is on the other side";
+        if (now - apartSince > UnseenTimeout) return "the cluster has split, and the first node in the membership table is on the other side";
 
-        joiningSince = Since(joiningSince, isQuiet && own is { Status: SeenStatus.Joining }, beats, now);
-        return now - joiningSince > JoiningFor
-            ? $"it is still joining after {JoiningFor.TotalSeconds:0} s although all members are reachable, so one of them ignores its gossip"
+        joiningSince = TrackConditionStart(joiningSince, isStable && own is { Status: SeenStatus.Joining }, beats, now);
+        return now - joiningSince > JoiningTimeout
+            ? $"it is still joining after {JoiningTimeout.TotalSeconds:0} s although all members are reachable, so one of them ignores its gossip"
             : null;
     }
 
-    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it after <see cref="WhyEnd"/>.</summary>
-    public ImmutableArray<ListedNode> Unseen(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
+    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it after <see cref="WhyMustStop"/>.</summary>
+    public ImmutableArray<ListedNode> FindUnseenNodes(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isStable, TimeSpan now)
     {
         ImmutableArray<ListedNode> unseen = [.. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))];
         // Only the first node's side survives. The other side may know that node, and would then not shut down by itself.
-        unseenSince = Since(unseenSince, !unseen.IsEmpty && apartSince is null && isQuiet && gossip.Unheard.IsEmpty, beats, now);
-        return now - unseenSince > UnseenFor ? unseen : [];
+        unseenSince = TrackConditionStart(unseenSince, !unseen.IsEmpty && apartSince is null && isStable && gossip.Unreachable.IsEmpty, beats, now);
+        return now - unseenSince > UnseenTimeout ? unseen : [];
     }
 
-    private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) => now - beats.MovedAt(node.Process) < MembershipCoordinator.LookCounts;
+    private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) => now - beats.LastAdvancedAt(node.Process) < MembershipCoordinator.MaxObservationAge;
 
     // Nothing is observed while the store is unavailable, so that time does not count.
-    private static TimeSpan? Since(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now)
+    private static TimeSpan? TrackConditionStart(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now)
     {
         if (!holds) return null;
-        if (since is null || since < beats.BackAt) return now;
+        if (since is null || since < beats.ResumedAt) return now;
 
         return since;
     }

@@ -11,15 +11,15 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
     public static readonly GossipView None = new([], []);
 
     /// <summary>Members that this node cannot reach, however briefly.</summary>
-    public ImmutableHashSet<Incarnation> Unheard { get; init; } = [];
+    public ImmutableHashSet<Incarnation> Unreachable { get; init; } = [];
 
     /// <summary>Whether all scheduler members use the membership table.</summary>
-    public bool AllKeepList
+    public bool AllUseMembershipTable
     {
         get
         {
             foreach (var node in Nodes)
-                if (node is { Schedules: true, KeepsList: false, Status: not SeenStatus.Down }) return false;
+                if (node is { IsScheduler: true, UsesMembershipTable: false, Status: not SeenStatus.Down }) return false;
             return true;
         }
     }
@@ -32,8 +32,8 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
     }
 }
 
-/// <param name="KeepsList">Whether its release supports the membership table and it can reach the store.</param>
-public sealed record SeenNode(ListedNode Node, bool Schedules, bool KeepsList, SeenStatus Status);
+/// <param name="UsesMembershipTable">Whether its release supports the membership table and it can reach the store.</param>
+public sealed record SeenNode(ListedNode Node, bool IsScheduler, bool UsesMembershipTable, SeenStatus Status);
 
 public enum SeenStatus
 {

@@ -5,45 +5,45 @@ namespace Dcron.Core.Membership;
 /// <summary>Tracks which nodes' heartbeats advance, based on this node's reads of the store.</summary>
 internal sealed class HeartbeatMonitor
 {
-    private const int MaxLooks = 100;
+    private const int MaxObservations = 100;
 
-    private readonly Dictionary<Incarnation, (ListBeat Beat, TimeSpan? MovedAt)> seen = [];
-    private readonly List<TimeSpan> looks = [];
+    private readonly Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)> seen = [];
+    private readonly List<TimeSpan> observationTimes = [];
     private TimeSpan? answeredAt;
 
     /// <summary>The time of the first observation after the latest gap, or null if there has been no gap.</summary>
-    public TimeSpan? BackAt { get; private set; }
+    public TimeSpan? ResumedAt { get; private set; }
 
-    public IEnumerable<ListBeat> All => seen.Values.Select(s => s.Beat);
+    public IEnumerable<StoreHeartbeat> All => seen.Values.Select(s => s.Beat);
 
     /// <summary>The nodes whose heartbeats have not advanced in any retained observation.</summary>
-    public IEnumerable<string> Lifeless => looks.Count < MaxLooks ? [] : seen.Values.Where(s => !(s.MovedAt > looks[0])).Select(s => s.Beat.Node.Name);
+    public IEnumerable<string> StaleNodeNames => observationTimes.Count < MaxObservations ? [] : seen.Values.Where(s => !(s.MovedAt > observationTimes[0])).Select(s => s.Beat.Node.Name);
 
-    public void Note(MembershipObservation look)
+    public void RecordObservation(MembershipObservation observation)
     {
-        var before = new Dictionary<Incarnation, (ListBeat Beat, TimeSpan? MovedAt)>(seen);
+        var before = new Dictionary<Incarnation, (StoreHeartbeat Beat, TimeSpan? MovedAt)>(seen);
         seen.Clear();
-        foreach (var beat in look.Beats)
+        foreach (var beat in observation.Beats)
         {
             var isKnown = before.TryGetValue(beat.Node.Process, out var known);
             var hasMoved = isKnown && known.Beat.Count != beat.Count;
-            seen[beat.Node.Process] = (beat, hasMoved ? look.StartedAt : isKnown ? known.MovedAt : null);
+            seen[beat.Node.Process] = (beat, hasMoved ? observation.StartedAt : isKnown ? known.MovedAt : null);
         }
 
-        if (look.StartedAt - answeredAt > MembershipCoordinator.LookCounts) BackAt = look.StartedAt;
-        answeredAt = look.StartedAt + look.Took;
-        looks.Add(look.StartedAt);
-        if (looks.Count > MaxLooks) looks.RemoveAt(0);
+        if (observation.StartedAt - answeredAt > MembershipCoordinator.MaxObservationAge) ResumedAt = observation.StartedAt;
+        answeredAt = observation.StartedAt + observation.Duration;
+        observationTimes.Add(observation.StartedAt);
+        if (observationTimes.Count > MaxObservations) observationTimes.RemoveAt(0);
     }
 
     /// <summary>The time of the last observation in which the heartbeat had advanced, or null if there is none.</summary>
-    public TimeSpan? MovedAt(Incarnation process) => seen.TryGetValue(process, out var known) ? known.MovedAt : null;
+    public TimeSpan? LastAdvancedAt(Incarnation process) => seen.TryGetValue(process, out var known) ? known.MovedAt : null;
 
     /// <summary>Whether observations that began at or after <paramref name="from"/> show no heartbeat for at least <paramref name="length"/>.</summary>
-    public bool StandsStill(Incarnation process, TimeSpan from, TimeSpan length)
+    public bool IsStalledFor(Incarnation process, TimeSpan from, TimeSpan length)
     {
         // A heartbeat seen in the first observation may predate `from`, so it does not count.
-        var first = looks.FindIndex(l => l >= from);
-        return first >= 0 && looks[^1] - looks[first] >= length && !(MovedAt(process) > looks[first]);
+        var first = observationTimes.FindIndex(l => l >= from);
+        return first >= 0 && observationTimes[^1] - observationTimes[first] >= length && !(LastAdvancedAt(process) > observationTimes[first]);
     }
 }

@@ -6,11 +6,11 @@ namespace Dcron.Core.Membership;
 public interface IMemberStore : IAsyncDisposable
 {
     /// <summary>A description of the store, for messages.</summary>
-    string Where { get; }
+    string Description { get; }
 
     /// <summary>Writes this node's heartbeat, and reads the membership table and all heartbeats, in one call.</summary>
     /// <param name="own">This node's heartbeat, or null to only read.</param>
-    Task<StoredMembers> LookAsync(ListBeat? own, CancellationToken cancel);
+    Task<StoredMembers> HeartbeatAndReadAsync(StoreHeartbeat? own, CancellationToken cancel);
 
     /// <summary>Replaces the membership table, provided that the stored one is its direct predecessor.</summary>
     /// <param name="forgotten">The names of nodes whose heartbeats are no longer needed.</param>
@@ -20,4 +20,4 @@ public interface IMemberStore : IAsyncDisposable
 
 /// <param name="IsNew">Whether nothing has ever been scheduled from this store. Set only if there is no membership table.</param>
 /// <param name="OwnBeats">The store's count of heartbeats under the calling node's name.</param>
-public sealed record StoredMembers(MemberList? List, ImmutableArray<ListBeat> Beats, bool IsNew, long OwnBeats = 0);
+public sealed record StoredMembers(MemberList? List, ImmutableArray<StoreHeartbeat> Beats, bool IsNew, long OwnBeats = 0);

@@ -13,14 +13,14 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     public const int MaxChanges = 20;
 
     // These reasons are stored and compared later, so their text must not change.
-    internal const string Adopted = "all scheduler nodes know the list now";
-    internal const string Mixed = "beside nodes of a release that keeps no list";
+    internal const string AdoptedReason = "all scheduler nodes know the list now";
+    internal const string MixedReleasesReason = "beside nodes of a release that keeps no list";
 
     /// <summary>Creates a cluster's first membership table.</summary>
-    public static MemberList First(string cluster, string name, ListChange founded) => new MemberList(cluster, name, 0, [], []).With(founded);
+    public static MemberList CreateInitial(string cluster, string name, ListChange founded) => new MemberList(cluster, name, 0, [], []).With(founded);
 
     /// <summary>The error for a node whose store belongs to another cluster.</summary>
-    public static string OfAnother(string name, string own) =>
+    public static string DescribeClusterMismatch(string name, string own) =>
         $"the store belongs to cluster '{name}', but this node belongs to '{own}' (dcron.cluster.name). "
         + "Two clusters must not share a store: use a different "
         + "akka.persistence.etcd.key-prefix or PostgreSQL database, or use the same name if this is the same cluster";
@@ -29,10 +29,10 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
 
     /// <summary>Whether the cluster may still be running a release without a membership table, which writes no heartbeats. That is possible if such nodes were members at the last write, or if all nodes have stopped for the first time since the upgrade.</summary>
-    internal bool MayHaveGoneBack =>
-        Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == Mixed || (Members.IsEmpty && Founding?.Why is Adopted or Mixed);
+    internal bool MayHaveRolledBack =>
+        Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == MixedReleasesReason || (Members.IsEmpty && Founding?.Why is AdoptedReason or MixedReleasesReason);
 
-    public bool Has(Incarnation process)
+    public bool Contains(Incarnation process)
     {
         foreach (var member in Members)
             if (member.Process == process) return true;
@@ -40,17 +40,17 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
     }
 
     /// <summary>The change that downed a node of any role, or null if no retained change did.</summary>
-    public ListChange? TakingOut(Incarnation process)
+    public ListChange? FindDowning(Incarnation process)
     {
         foreach (var change in Changes)
-            if (change.Kind == ListChangeKind.TakenOut && change.Names(process)) return change;
+            if (change.Kind == ListChangeKind.TakenOut && change.Includes(process)) return change;
         return null;
     }
 
     /// <summary>Whether a former member's armed attempts can move elsewhere, one lease period after a scheduler reads this table. That requires that no remaining node could have renewed its lease. Otherwise only the process or its successor knows what it started.</summary>
-    public bool IsFree(Incarnation process)
+    public bool CanReassignWork(Incarnation process)
     {
-        if (TakingOut(process) is { } change) return change.Free;
+        if (FindDowning(process) is { } change) return change.Free;
         foreach (var earlier in Changes)
             if (earlier is { Kind: ListChangeKind.Founded, Free: false }) return false;
         return true;
@@ -62,8 +62,8 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
         ImmutableArray<ListedNode> members = change.Kind switch
         {
             ListChangeKind.Founded => change.Nodes,
-            ListChangeKind.Joined => [.. Members, .. change.Nodes.Where(n => !Has(n.Process))],
-            _ => Members.RemoveAll(m => change.Names(m.Process)),
+            ListChangeKind.Joined => [.. Members, .. change.Nodes.Where(n => !Contains(n.Process))],
+            _ => Members.RemoveAll(m => change.Includes(m.Process)),
         };
         return this with { Number = Number + 1, Members = members, Changes = [.. Changes.TakeLast(MaxChanges - 1), change with { Number = Number + 1 }] };
     }
@@ -80,8 +80,8 @@ public sealed record ListedNode(Incarnation Process, string Name, string Address
 public sealed record ListChange(string Id, ListChangeKind Kind, string By, string Why, DateTimeOffset At, ImmutableArray<ListedNode> Nodes)
 {
     // These reasons are stored, and are the only way to distinguish a failure from a manual down, so their text must not change.
-    public const string Crashed = "it has crashed";
-    public const string LostContact = "it lost contact with other nodes";
+    public const string CrashedReason = "it has crashed";
+    public const string LostContactReason = "it lost contact with other nodes";
 
     /// <summary>The table version that this change produced.</summary>
     public long Number { get; init; }
@@ -89,7 +89,7 @@ public sealed record ListChange(string Id, ListChangeKind Kind, string By, strin
     /// <summary>Whether the armed attempts of the downed nodes can move elsewhere. True if they knew the writer as a member, and so needed its lease renewal to start anything. Otherwise only they know what they started. For a founding, true if no earlier scheduler node remains that could renew a lease.</summary>
     public bool Free { get; init; }
 
-    public static string TextOf(ListChangeKind kind) => kind switch
+    public static string FormatKind(ListChangeKind kind) => kind switch
     {
         ListChangeKind.Founded => "founded",
         ListChangeKind.Joined => "joined",
@@ -99,7 +99,7 @@ public sealed record ListChange(string Id, ListChangeKind Kind, string By, strin
         _ => kind.ToString(),
     };
 
-    public bool Names(Incarnation process)
+    public bool Includes(Incarnation process)
     {
         foreach (var node in Nodes)
             if (node.Process == process) return true;

@@ -8,10 +8,10 @@ namespace Dcron.Core.Membership;
 /// <param name="StartedAt">When the read began. The data is at least this recent.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
 /// <param name="OwnBeats">The store's count of this node's heartbeats.</param>
-public sealed record MembershipObservation(MemberList? List, ImmutableArray<ListBeat> Beats, TimeSpan StartedAt, TimeSpan Took, bool StoreIsNew,
+public sealed record MembershipObservation(MemberList? List, ImmutableArray<StoreHeartbeat> Beats, TimeSpan StartedAt, TimeSpan Duration, bool StoreIsNew,
     long OwnBeats = 0);
 
 /// <summary>The heartbeat that a scheduler node writes to the store with each poll.</summary>
 /// <param name="Count">Incremented by each heartbeat. Other nodes watch it change, so they need not compare clocks.</param>
-/// <param name="Belongs">Whether the node is in a cluster, rather than searching for one.</param>
-public sealed record ListBeat(ListedNode Node, long Count, bool Belongs);
+/// <param name="IsInCluster">Whether the node is in a cluster, rather than searching for one.</param>
+public sealed record StoreHeartbeat(ListedNode Node, long Count, bool IsInCluster);

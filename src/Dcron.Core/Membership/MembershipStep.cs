@@ -10,8 +10,8 @@ public abstract record MembershipStep
     }
 
     /// <summary>Replace the previous version of the membership table, if that is still current (compare-and-swap).</summary>
-    /// <param name="Forgotten">Names of vanished nodes whose heartbeats can be deleted.</param>
-    public sealed record Write(MemberList Next, ImmutableArray<string> Forgotten) : MembershipStep;
+    /// <param name="ExpiredHeartbeats">Names of vanished nodes whose heartbeats can be deleted.</param>
+    public sealed record Write(MemberList Next, ImmutableArray<string> ExpiredHeartbeats) : MembershipStep;
 
     /// <summary>Down these nodes in gossip.</summary>
     public sealed record RemoveMembers(ImmutableArray<ListedNode> Nodes, string Why) : MembershipStep;
@@ -20,12 +20,12 @@ public abstract record MembershipStep
     public sealed record Join(ImmutableArray<string> Addresses) : MembershipStep;
 
     /// <summary>Found the cluster as its first member.</summary>
-    public sealed record Begin(string Why) : MembershipStep;
+    public sealed record FoundCluster(string Why) : MembershipStep;
 
-    /// <summary>Read the revocations from the store, and report them to <see cref="MembershipCoordinator.NoteRevocations"/>.</summary>
+    /// <summary>Read the revocations from the store, and report them to <see cref="MembershipCoordinator.RecordRevocations"/>.</summary>
     public sealed record ReadRevocations : MembershipStep;
 
     /// <summary>Stop the process, because it is no longer a member.</summary>
     /// <param name="StoreRolledBack">The store has lost writes, so work that it does not know of may have run.</param>
-    public sealed record End(string Why, bool StoreRolledBack = false) : MembershipStep;
+    public sealed record StopProcess(string Why, bool StoreRolledBack = false) : MembershipStep;
 }

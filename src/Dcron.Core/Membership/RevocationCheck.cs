@@ -19,7 +19,7 @@ internal sealed class RevocationCheck
     public RevokedNodes Known { get; private set; } = RevokedNodes.None;
 
     /// <param name="read">Null if the read failed.</param>
-    public void Note(RevokedNodes? read, TimeSpan now)
+    public void RecordRead(RevokedNodes? read, TimeSpan now)
     {
         if (read is null) failedAt = now;
         else (Known, readAt) = (read, pendingSince);

@@ -15,7 +15,7 @@ public sealed record RevokedNodes(bool IncludesSelf, ImmutableHashSet<string> Na
     public static ClusterTrust Latest(ClusterTrust own, ClusterTrust? stored) =>
         stored is not null && stored.Id == own.Id && stored.Version > own.Version ? stored : own;
 
-    public static RevokedNodes Of(NodeCredentials own, ClusterTrust? stored)
+    public static RevokedNodes FromTrust(NodeCredentials own, ClusterTrust? stored)
     {
         var cluster = Latest(own.Cluster, stored);
         var names = cluster.Nodes.Select(node => node.Name).Except(cluster.Admitted().Select(node => node.Name), StringComparer.Ordinal);

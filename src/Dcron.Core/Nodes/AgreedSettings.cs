@@ -23,17 +23,17 @@ public static class AgreedSettings
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>
-    public string Text => $"{Setting} is {Said(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
+    public string Text => $"{Setting} is {FormatValues(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
 
     /// <summary>Describes the mismatch from one node's point of view. Completes "node n1: ...".</summary>
-    public string OfNode(string node)
+    public string DescribeForNode(string node)
     {
         var own = Values.First(v => v.Value.Contains(node));
-        return $"its {Setting} is {own.Key}, but {Said(Values.Remove(own.Key))}; set the same value on all of these nodes";
+        return $"its {Setting} is {own.Key}, but {FormatValues(Values.Remove(own.Key))}; set the same value on all of these nodes";
     }
 
     public bool Concerns(string node) => Values.Values.Any(nodes => nodes.Contains(node));
 
-    private static string Said(ImmutableSortedDictionary<string, ImmutableArray<string>> values) =>
-        string.Join(" and ", values.Select(value => $"{value.Key} on {NameList.Some(value.Value)}"));
+    private static string FormatValues(ImmutableSortedDictionary<string, ImmutableArray<string>> values) =>
+        string.Join(" and ", values.Select(value => $"{value.Key} on {NameList.Summarize(value.Value)}"));
 }

@@ -7,57 +7,57 @@ namespace Dcron.Core.Nodes;
 /// <param name="Count">The total number of eligible nodes.</param>
 /// <param name="Others">The first ineligible nodes.</param>
 /// <param name="OtherCount">The total number of ineligible nodes.</param>
-public sealed record Candidates(ImmutableArray<string> Names, int Count, ImmutableArray<NoCandidate> Others, int OtherCount)
+public sealed record Candidates(ImmutableArray<string> Names, int Count, ImmutableArray<RejectedCandidate> Others, int OtherCount)
 {
     /// <summary>The maximum number of names in each list.</summary>
-    public const int MaxTold = 10;
+    public const int MaxListed = 10;
 
-    internal const string Drained = "it was being drained";
+    internal const string DrainedReason = "it was being drained";
 
-    /// <param name="standing">The executor states from <see cref="Roster.At"/>.</param>
-    /// <param name="without">Nodes without the executor role.</param>
+    /// <param name="standing">The executor states from <see cref="Roster.GetStatesAt"/>.</param>
+    /// <param name="nonExecutors">Nodes without the executor role.</param>
     /// <param name="excluded">Returns why a matching node was still excluded, or null if it was not.</param>
-    public static Candidates Of(Target target, IReadOnlyDictionary<string, RosterChange> standing, IEnumerable<string> without, Func<string, string?> excluded)
+    public static Candidates Evaluate(Target target, IReadOnlyDictionary<string, RosterChange> standing, IEnumerable<string> nonExecutors, Func<string, string?> excluded)
     {
         var names = new List<string>();
-        var others = new List<NoCandidate>();
+        var others = new List<RejectedCandidate>();
         // Nodes without the crontab line are not listed: they would crowd out those that have it.
-        var holders = target.Among?.ToHashSet();
+        var holders = target.AllowedNodes?.ToHashSet();
         foreach (var (name, node) in standing)
         {
             if (node.Standing == NodeStanding.Gone || holders?.Remove(name) == false) continue;
-            if ((WhyNot(target, node) ?? excluded(name)) is { } reason) others.Add(new NoCandidate(name, reason));
+            if ((WhyIneligible(target, node) ?? excluded(name)) is { } reason) others.Add(new RejectedCandidate(name, reason));
             else names.Add(name);
         }
 
-        if (holders is not null) others.AddRange(holders.Select(name => new NoCandidate(name, "it was not connected")));
-        else others.AddRange(without.Where(name => !standing.ContainsKey(name)).Select(name => new NoCandidate(name, "it does not have the executor role")));
+        if (holders is not null) others.AddRange(holders.Select(name => new RejectedCandidate(name, "it was not connected")));
+        else others.AddRange(nonExecutors.Where(name => !standing.ContainsKey(name)).Select(name => new RejectedCandidate(name, "it does not have the executor role")));
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
-        return new Candidates([.. names.Take(MaxTold)], names.Count, [.. others.Take(MaxTold)], others.Count);
+        return new Candidates([.. names.Take(MaxListed)], names.Count, [.. others.Take(MaxListed)], others.Count);
     }
 
     /// <summary>The target's tags that no node has, as <c>name=value</c>.</summary>
-    public static ImmutableArray<string> TagsNobodyHas(Target target, IEnumerable<RosterChange> nodes)
+    public static ImmutableArray<string> FindUnmatchedTags(Target target, IEnumerable<RosterChange> nodes)
     {
         var known = nodes.Where(n => n.Standing != NodeStanding.Gone).ToList();
-        return [.. target.Tags.Where(t => !known.Exists(n => Has(n, t))).Select(t => $"{t.Key}={t.Value}")];
+        return [.. target.Tags.Where(t => !known.Exists(n => HasTag(n, t))).Select(t => $"{t.Key}={t.Value}")];
     }
 
-    private static string? WhyNot(Target target, RosterChange node)
+    private static string? WhyIneligible(Target target, RosterChange node)
     {
-        var missing = target.Tags.Where(t => !Has(node, t)).Select(t => $"{t.Key}={t.Value}").ToList();
+        var missing = target.Tags.Where(t => !HasTag(node, t)).Select(t => $"{t.Key}={t.Value}").ToList();
         if (missing.Count > 0) return $"it lacks the tag {string.Join(" and ", missing)}";
         return node.Standing switch
         {
             NodeStanding.Able => null,
-            NodeStanding.Draining => Drained,
+            NodeStanding.Draining => DrainedReason,
             NodeStanding.Unreachable => "it was unreachable",
             NodeStanding.Unheard => "it had not yet reported to the new active scheduler",
             _ => throw new ArgumentOutOfRangeException(nameof(node), node.Standing, "Unknown node state."),
         };
     }
 
-    private static bool Has(RosterChange node, KeyValuePair<string, string> tag) => node.Tags.TryGetValue(tag.Key, out var has) && has == tag.Value;
+    private static bool HasTag(RosterChange node, KeyValuePair<string, string> tag) => node.Tags.TryGetValue(tag.Key, out var has) && has == tag.Value;
 
     public bool Equals(Candidates? other) =>
         other is not null && Count == other.Count && OtherCount == other.OtherCount && Names.SequenceEqual(other.Names) && Others.SequenceEqual(other.Others);
@@ -67,4 +67,4 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
 
 /// <summary>A node that was not eligible for an execution.</summary>
 /// <param name="Reason">Completes "node n1: ...".</param>
-public sealed record NoCandidate(string Node, string Reason);
+public sealed record RejectedCandidate(string Node, string Reason);

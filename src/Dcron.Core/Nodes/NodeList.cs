@@ -7,8 +7,8 @@ namespace Dcron.Core.Nodes;
 public sealed class NodeList : IReadOnlyList<NodeInfo>
 {
     private readonly Group all = new([]);
-    private readonly Dictionary<string, Seat> byName = [];
-    private readonly Dictionary<Incarnation, Seat> byProcess = [];
+    private readonly Dictionary<string, Entry> byName = [];
+    private readonly Dictionary<Incarnation, Entry> byProcess = [];
     private readonly Dictionary<(string, string), Group> byTag = [];
     private readonly Dictionary<ImmutableSortedDictionary<string, string>, Group> byTags = new(
         EqualityComparer<ImmutableSortedDictionary<string, string>>.Create((a, b) => a!.Count == b!.Count && Targeting.HasAll(a, b), HashOf));
@@ -31,7 +31,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         }
 
         Remove(node.Name);
-        byName[node.Name] = byProcess[node.Incarnation] = seat = new Seat { Node = node };
+        byName[node.Name] = byProcess[node.Incarnation] = seat = new Entry { Node = node };
         all.Add(seat);
         foreach (var (key, value) in node.Tags) (byTag.GetValueOrDefault((key, value)) ?? (byTag[(key, value)] = new Group([]))).Add(seat);
         byTags.Clear();
@@ -52,7 +52,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     }
 
     /// <summary>The nodes that have all these tags. The result is valid until the next change.</summary>
-    public IReadOnlyList<NodeInfo> With(ImmutableSortedDictionary<string, string> tags)
+    public IReadOnlyList<NodeInfo> WithTags(ImmutableSortedDictionary<string, string> tags)
     {
         if (tags.IsEmpty) return all;
         if (tags.Count > 1 && byTags.TryGetValue(tags, out var known)) return known;
@@ -63,7 +63,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
             if (group.Count < fewest.Count) fewest = group;
         }
 
-        return tags.Count == 1 ? fewest : byTags[tags] = fewest.Having(tags);
+        return tags.Count == 1 ? fewest : byTags[tags] = fewest.WithTags(tags);
     }
 
     public IEnumerator<NodeInfo> GetEnumerator() => all.GetEnumerator();
@@ -71,7 +71,7 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
     IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
 
     /// <summary>One node as a single-element list. Allocates nothing if the nodes come from this index.</summary>
-    internal static IReadOnlyList<NodeInfo> Only(IReadOnlyList<NodeInfo> nodes, int index) => nodes is Group group ? group.Only(index) : [nodes[index]];
+    internal static IReadOnlyList<NodeInfo> AsSingleNodeList(IReadOnlyList<NodeInfo> nodes, int index) => nodes is Group group ? group.AsSingleNodeList(index) : [nodes[index]];
 
     private static int HashOf(ImmutableSortedDictionary<string, string> tags)
     {
@@ -80,30 +80,30 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         return hash;
     }
 
-    private sealed class Seat
+    private sealed class Entry
     {
-        public static readonly Comparer<Seat> ByName = Comparer<Seat>.Create((a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name));
+        public static readonly Comparer<Entry> ByName = Comparer<Entry>.Create((a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name));
 
-        public NodeInfo[] Alone { get; } = new NodeInfo[1];
+        public NodeInfo[] AsArray { get; } = new NodeInfo[1];
 
-        public required NodeInfo Node { get => Alone[0]; set => Alone[0] = value; }
+        public required NodeInfo Node { get => AsArray[0]; set => AsArray[0] = value; }
     }
 
-    private sealed class Group(List<Seat> seats) : IReadOnlyList<NodeInfo>
+    private sealed class Group(List<Entry> entries) : IReadOnlyList<NodeInfo>
     {
-        public int Count => seats.Count;
+        public int Count => entries.Count;
 
-        public NodeInfo this[int index] => seats[index].Node;
+        public NodeInfo this[int index] => entries[index].Node;
 
-        public NodeInfo[] Only(int index) => seats[index].Alone;
+        public NodeInfo[] AsSingleNodeList(int index) => entries[index].AsArray;
 
-        public void Add(Seat seat) => seats.Insert(~seats.BinarySearch(seat, Seat.ByName), seat);
+        public void Add(Entry seat) => entries.Insert(~entries.BinarySearch(seat, Entry.ByName), seat);
 
-        public void Remove(Seat seat) => seats.RemoveAt(seats.BinarySearch(seat, Seat.ByName));
+        public void Remove(Entry seat) => entries.RemoveAt(entries.BinarySearch(seat, Entry.ByName));
 
-        public Group Having(ImmutableSortedDictionary<string, string> tags) => new(seats.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
+        public Group WithTags(ImmutableSortedDictionary<string, string> tags) => new(entries.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
 
-        public IEnumerator<NodeInfo> GetEnumerator() => seats.Select(seat => seat.Node).GetEnumerator();
+        public IEnumerator<NodeInfo> GetEnumerator() => entries.Select(seat => seat.Node).GetEnumerator();
 
         IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
     }

@@ -21,7 +21,7 @@ public static class NodeProblems
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
 
     /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
-    public static ImmutableSortedDictionary<string, string> Of(string? shim, NodeProfile? profile, string? crontabs = null)
+    public static ImmutableSortedDictionary<string, string> Create(string? shim, NodeProfile? profile, string? crontabs = null)
     {
         var problems = shim is null ? None : None.Add("shim", Shorten(shim));
         if (crontabs is not null) problems = problems.Add("crontabs", Shorten(crontabs));

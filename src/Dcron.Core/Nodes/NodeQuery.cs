@@ -14,7 +14,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
     {
         var words = (Text ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var tags = Tags.Select(tag => tag.Split('=', 2)).ToList();
-        return [.. nodes.Where(n => (Role is null || n.Roles.Contains(Role)) && HasStatus(n) && tags.All(t => Has(n, t)) && words.All(w => Says(n, w)))];
+        return [.. nodes.Where(n => (Role is null || n.Roles.Contains(Role)) && HasStatus(n) && tags.All(t => HasTag(n, t)) && words.All(w => ContainsWord(n, w)))];
     }
 
     /// <summary>Sorts nodes that need attention first, then members, for lists that are truncated.</summary>
@@ -37,10 +37,10 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
         _ => node.Status == Status,
     };
 
-    private static bool Has(NodeView node, string[] tag) =>
+    private static bool HasTag(NodeView node, string[] tag) =>
         tag is [var name, var value] ? node.Tags.GetValueOrDefault(name, "") == value : node.Tags.ContainsKey(tag[0]);
 
-    private static bool Says(NodeView node, string word) => new[] { node.Name, node.Address, node.Version ?? "" }
+    private static bool ContainsWord(NodeView node, string word) => new[] { node.Name, node.Address, node.Version ?? "" }
         .Concat(node.Tags.Select(tag => $"{tag.Key}={tag.Value}")).Any(text => text.Contains(word, StringComparison.OrdinalIgnoreCase));
 }
 
@@ -49,7 +49,7 @@ public sealed record NodeQuery(string? Text, IReadOnlyList<string> Tags, string?
 public sealed record NodeGroup(string? Value, int Nodes, int Up, int Drained, long Armed, long Running, long Queued)
 {
     /// <summary>Groups nodes by a tag, ordered by value. Nodes without the tag come last.</summary>
-    public static List<NodeGroup> By(string tag, IEnumerable<NodeView> nodes) =>
+    public static List<NodeGroup> GroupByTag(string tag, IEnumerable<NodeView> nodes) =>
     [
         .. nodes.GroupBy(n => n.Tags.GetValueOrDefault(tag)).OrderBy(g => g.Key is null).ThenBy(g => g.Key, StringComparer.Ordinal).Select(g => new NodeGroup(
             g.Key, g.Count(), g.Count(n => n.Status == "up"), g.Count(n => n.Drain is not null),

@@ -21,7 +21,7 @@ public static class NodeRoles
         [.. roles, NamePrefix + name, .. tags.Select(t => $"{TagPrefix}{t.Key}={t.Value}"), .. settings.Select(s => $"{SettingPrefix}{s.Key}={s.Value}")];
 
     /// <summary>The node's actual roles, without its name, tags and settings.</summary>
-    public static ImmutableArray<string> PartsOf(IEnumerable<string> encoded) =>
+    public static ImmutableArray<string> RolesOf(IEnumerable<string> encoded) =>
         [.. encoded.Where(r => !r.StartsWith(NamePrefix, StringComparison.Ordinal) && !r.StartsWith(TagPrefix, StringComparison.Ordinal) && !r.StartsWith(SettingPrefix, StringComparison.Ordinal))
             .Order(StringComparer.Ordinal)];
 
@@ -29,52 +29,52 @@ public static class NodeRoles
     public static string? NameOf(IEnumerable<string> encoded) =>
         encoded.FirstOrDefault(r => r.StartsWith(NamePrefix, StringComparison.Ordinal))?[NamePrefix.Length..];
 
-    public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) => PairsOf(encoded, TagPrefix);
+    public static ImmutableSortedDictionary<string, string> TagsOf(IEnumerable<string> encoded) => ParsePairs(encoded, TagPrefix);
 
     /// <summary>The advertised settings that must match on other nodes, by key.</summary>
-    public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) => PairsOf(encoded, SettingPrefix);
+    public static ImmutableSortedDictionary<string, string> SettingsOf(IEnumerable<string> encoded) => ParsePairs(encoded, SettingPrefix);
 
     /// <summary>Advertised by a scheduler node that maintains the membership table in the store.</summary>
-    public static readonly KeyValuePair<string, string> ListKept = new("membership", "list");
+    public static readonly KeyValuePair<string, string> MembershipTableCapability = new("membership", "list");
 
-    public static bool KeepsList(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ListKept.Key}={ListKept.Value}");
+    public static bool SupportsMembershipTable(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{MembershipTableCapability.Key}={MembershipTableCapability.Value}");
 
     /// <summary>Advertised by a scheduler node that accepts linked executors, and by an API node that can query them.</summary>
-    public static readonly KeyValuePair<string, string> LinksKnown = new("links", "on");
+    public static readonly KeyValuePair<string, string> LinksCapability = new("links", "on");
 
-    public static bool KnowsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksKnown.Key}={LinksKnown.Value}");
+    public static bool SupportsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksCapability.Key}={LinksCapability.Value}");
 
     /// <summary>A member with this role can receive another member's <see cref="NodeProfile"/>.</summary>
-    public static readonly KeyValuePair<string, string> ProfilesKnown = new("profiles", "on");
+    public static readonly KeyValuePair<string, string> ProfilesCapability = new("profiles", "on");
 
-    public static bool KnowsProfiles(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ProfilesKnown.Key}={ProfilesKnown.Value}");
+    public static bool SupportsProfiles(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ProfilesCapability.Key}={ProfilesCapability.Value}");
 
     /// <summary>An API node with this role records its changes for undo, and a scheduler node stores them.</summary>
-    public static readonly KeyValuePair<string, string> ChangesKnown = new("changes", "on");
+    public static readonly KeyValuePair<string, string> ChangeLogCapability = new("changes", "on");
 
-    public static bool KnowsChanges(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangesKnown.Key}={ChangesKnown.Value}");
+    public static bool SupportsChangeLog(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangeLogCapability.Key}={ChangeLogCapability.Value}");
 
     /// <summary>Advertised by a scheduler node that supports the commands added in release 0.4.0.</summary>
-    public static readonly KeyValuePair<string, string> Release4 = new("commands-4", "on");
+    public static readonly KeyValuePair<string, string> Release4Capability = new("commands-4", "on");
 
     public static bool IsOlderScheduler(IReadOnlySet<string> encoded) =>
-        encoded.Contains(Scheduler) && !encoded.Contains($"{SettingPrefix}{Release4.Key}={Release4.Value}");
+        encoded.Contains(Scheduler) && !encoded.Contains($"{SettingPrefix}{Release4Capability.Key}={Release4Capability.Value}");
 
     /// <summary>Advertised by a scheduler node that can read compressed journal entries and packed history, and allows writing them.</summary>
-    public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
+    public static readonly KeyValuePair<string, string> Format2Capability = new("formats-2", "on");
 
     /// <summary>Advertised by a member that can read <see cref="StoreFormat.V3"/>, and allows storing and sending it.</summary>
-    public static readonly KeyValuePair<string, string> Format3 = new("formats-3", "on");
+    public static readonly KeyValuePair<string, string> Format3Capability = new("formats-3", "on");
 
     /// <summary>Only scheduler nodes read format 2. Format 3 also travels in messages, so it concerns every member.</summary>
-    public static bool Admits(IReadOnlySet<string> encoded, StoreFormat format) => format switch
+    public static bool AllowsFormat(IReadOnlySet<string> encoded, StoreFormat format) => format switch
     {
         StoreFormat.V1 => true,
-        StoreFormat.V2 => !encoded.Contains(Scheduler) || encoded.Contains($"{SettingPrefix}{NewFormats.Key}={NewFormats.Value}"),
-        _ => encoded.Contains($"{SettingPrefix}{Format3.Key}={Format3.Value}"),
+        StoreFormat.V2 => !encoded.Contains(Scheduler) || encoded.Contains($"{SettingPrefix}{Format2Capability.Key}={Format2Capability.Value}"),
+        _ => encoded.Contains($"{SettingPrefix}{Format3Capability.Key}={Format3Capability.Value}"),
     };
 
-    private static ImmutableSortedDictionary<string, string> PairsOf(IEnumerable<string> encoded, string prefix)
+    private static ImmutableSortedDictionary<string, string> ParsePairs(IEnumerable<string> encoded, string prefix)
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var role in encoded)

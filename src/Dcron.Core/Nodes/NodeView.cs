@@ -20,14 +20,14 @@ public sealed record NodeView(
     TimeSpan? ClockOffset)
 {
     /// <summary>A larger clock offset causes a warning, because attempts start by the node's own clock.</summary>
-    public static readonly TimeSpan WorstClock = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan MaxClockOffset = TimeSpan.FromMilliseconds(500);
 
     /// <summary>A description of the node's clock or settings problems, or null if none are known.</summary>
     public string? Warning
     {
         get
         {
-            if (ClockOffset is not { } offset || offset.Duration() <= WorstClock) return Disagreement;
+            if (ClockOffset is not { } offset || offset.Duration() <= MaxClockOffset) return Disagreement;
             return Disagreement is null ? ClockWarning(offset) : $"{ClockWarning(offset)}; {Disagreement}";
         }
     }

@@ -18,15 +18,15 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
         // The compacted state of thousands of nodes exceeds the limit by itself. Avoid compacting it again on every change.
         if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2)) return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
-        var before = Standing(added.Take(kept)).Values.Where(c => c.Standing != NodeStanding.Gone).OrderBy(c => c.At).ThenBy(c => c.Node, StringComparer.Ordinal);
+        var before = GetLatestStates(added.Take(kept)).Values.Where(c => c.Standing != NodeStanding.Gone).OrderBy(c => c.At).ThenBy(c => c.Node, StringComparer.Ordinal);
         return new Roster([.. before, .. added.Skip(kept)], added[kept - 1].At);
     }
 
     /// <summary>Each executor's state at an instant, by name. Null if the history does not cover the instant.</summary>
-    public IReadOnlyDictionary<string, RosterChange>? At(DateTimeOffset instant) =>
-        instant < KnownSince || CountAt(instant) == 0 ? null : Standing(Changes.Take(CountAt(instant)));
+    public IReadOnlyDictionary<string, RosterChange>? GetStatesAt(DateTimeOffset instant) =>
+        instant < KnownSince || CountAt(instant) == 0 ? null : GetLatestStates(Changes.Take(CountAt(instant)));
 
-    /// <summary>The number of changes up to an instant. Instants with equal counts have the same result in <see cref="At"/>.</summary>
+    /// <summary>The number of changes up to an instant. Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
     public int CountAt(DateTimeOffset instant)
     {
         var (low, high) = (0, Changes.Length);
@@ -40,7 +40,7 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
         return low;
     }
 
-    private static SortedDictionary<string, RosterChange> Standing(IEnumerable<RosterChange> changes)
+    private static SortedDictionary<string, RosterChange> GetLatestStates(IEnumerable<RosterChange> changes)
     {
         var standing = new SortedDictionary<string, RosterChange>(StringComparer.Ordinal);
         foreach (var change in changes)
@@ -59,7 +59,7 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
 public sealed record RosterChange(DateTimeOffset At, string Node, NodeStanding Standing, ImmutableSortedDictionary<string, string> Tags)
 {
     /// <summary>The entry that marks a scheduler failover.</summary>
-    public static RosterChange TakenOver(DateTimeOffset at) => new(at, "", NodeStanding.Unheard, ImmutableSortedDictionary<string, string>.Empty);
+    public static RosterChange ForFailover(DateTimeOffset at) => new(at, "", NodeStanding.Unheard, ImmutableSortedDictionary<string, string>.Empty);
 }
 
 /// <summary>Whether work can be planned on an executor. The numbers are a wire contract: append only.</summary>

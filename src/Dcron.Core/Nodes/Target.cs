@@ -19,7 +19,7 @@ public sealed record Target(
     public TimeSpan? Wait { get; init; }
 
     /// <summary>For a watched crontab job, the names of the nodes that have its line. Null allows any node.</summary>
-    public IReadOnlyList<string>? Among { get; internal init; }
+    public IReadOnlyList<string>? AllowedNodes { get; internal init; }
 
     public static readonly Target AnyOneNode = new(ImmutableSortedDictionary<string, string>.Empty, 1);
 

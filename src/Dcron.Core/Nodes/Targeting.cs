@@ -9,44 +9,44 @@ public static class Targeting
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> Choose(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
-        var eligible = Eligible(target, nodes);
+        var eligible = GetEligibleNodes(target, nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
 
         var start = (int)(HashOf(execution) % (ulong)eligible.Count);
-        return wanted == 1 ? NodeList.Only(eligible, start) : From(eligible, start, wanted);
+        return wanted == 1 ? NodeList.AsSingleNodeList(eligible, start) : TakeWrapping(eligible, start, wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
     public static NodeInfo? ChooseOther(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, IReadOnlyCollection<string> taken)
     {
-        var free = Free(target, nodes, taken);
+        var free = GetUnusedNodes(target, nodes, taken);
         return free.Count == 0 ? null : free[(int)(HashOf(execution) % (ulong)free.Count)];
     }
 
-    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, string name) => IndexOf(nodes).Find(name);
+    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, string name) => AsNodeList(nodes).Find(name);
 
-    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => IndexOf(nodes).Find(process);
+    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => AsNodeList(nodes).Find(process);
 
     public static bool Matches(Target target, NodeInfo node) => Matches(target, node.Name, node.Tags);
 
     public static bool Matches(Target target, string node, ImmutableSortedDictionary<string, string> tags) =>
-        target.Among?.Contains(node) != false && HasAll(tags, target.Tags);
+        target.AllowedNodes?.Contains(node) != false && HasAll(tags, target.Tags);
 
     public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) => HasAll(tags, target.Tags);
 
     /// <summary>Explains why no node matched: the requirements and the closest nodes.</summary>
-    public static string WhyNone(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {Lacking(target, nodes)}";
+    public static string WhyNoEligibleNode(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {DescribeMismatch(target, nodes)}";
 
-    /// <summary>The explanation of <see cref="WhyNone"/> without its prefix, to complete a sentence about the target.</summary>
-    public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes)
+    /// <summary>The explanation of <see cref="WhyNoEligibleNode"/> without its prefix, to complete a sentence about the target.</summary>
+    public static string DescribeMismatch(Target target, IReadOnlyList<NodeInfo> nodes)
     {
-        if (target.Among is { } holders) return $"no node with this crontab line is up ({NameList.Some(holders)})";
+        if (target.AllowedNodes is { } holders) return $"no node with this crontab line is up ({NameList.Summarize(holders)})";
         if (target.Tags.IsEmpty || nodes.Count == 0) return "no executor is up";
-        return $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
+        return $"none of {nodes.Count} executors has {FormatTags(target.Tags)}{DescribeNearestNodes(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
     }
 
     // Lists the nodes that lack the fewest tags, unless they lack all of them.
-    private static string Nearest(Target target, IReadOnlyList<NodeInfo> nodes)
+    private static string DescribeNearestNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
         if (target.Tags.Count == 1) return "";
         var lacking = nodes.Select(n => (Node: n, Tags: target.Tags.Where(t => !(n.Tags.TryGetValue(t.Key, out var has) && has == t.Value)).ToList())).ToList();
@@ -54,12 +54,12 @@ public static class Targeting
         if (least == target.Tags.Count) return "";
         var nearest = lacking.Where(l => l.Tags.Count == least).ToList();
         var more = nearest.Count > MaxNearest ? $" and {nearest.Count - MaxNearest} more" : "";
-        return "; nearest: " + string.Join(", ", nearest.Take(MaxNearest).Select(l => $"{l.Node.Name} (lacks {Listed(l.Tags)})")) + more;
+        return "; nearest: " + string.Join(", ", nearest.Take(MaxNearest).Select(l => $"{l.Node.Name} (lacks {FormatTags(l.Tags)})")) + more;
     }
 
     private const int MaxNearest = 3;
 
-    private static string Listed(IEnumerable<KeyValuePair<string, string>> tags) => string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
+    private static string FormatTags(IEnumerable<KeyValuePair<string, string>> tags) => string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
 
     internal static bool HasAll(ImmutableSortedDictionary<string, string> tags, ImmutableSortedDictionary<string, string> wanted)
     {
@@ -68,17 +68,17 @@ public static class Targeting
         return true;
     }
 
-    internal static IReadOnlyList<NodeInfo> Eligible(Target target, IReadOnlyList<NodeInfo> nodes)
+    internal static IReadOnlyList<NodeInfo> GetEligibleNodes(Target target, IReadOnlyList<NodeInfo> nodes)
     {
-        if (target.Among is { } holders) return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
-        return nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
+        if (target.AllowedNodes is { } holders) return [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()];
+        return nodes is NodeList indexed ? indexed.WithTags(target.Tags) : FilterMatching(target, nodes);
     }
 
-    internal static IReadOnlyList<NodeInfo> Free(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
-        taken.Count == 0 ? Eligible(target, nodes) : [.. Eligible(target, nodes).Where(n => !taken.Contains(n.Name))];
+    internal static IReadOnlyList<NodeInfo> GetUnusedNodes(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
+        taken.Count == 0 ? GetEligibleNodes(target, nodes) : [.. GetEligibleNodes(target, nodes).Where(n => !taken.Contains(n.Name))];
 
     /// <summary>Takes consecutive nodes, wrapping around at the end of the list.</summary>
-    internal static IReadOnlyList<NodeInfo> From(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
+    internal static IReadOnlyList<NodeInfo> TakeWrapping(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
         [.. Enumerable.Range(0, count).Select(i => nodes[(start + i) % nodes.Count])];
 
     /// <summary>The hash of the execution ID's text, computed without allocating a string for each due time.</summary>
@@ -88,13 +88,13 @@ public static class Targeting
         var ((year, month, day), time) = execution.Due.UtcDateTime;
         var (date, clock) = (year * 10_000 + month * 100 + day, time.Hour * 10_000 + time.Minute * 100 + time.Second);
         return execution.Suffix is null or "" && text.TryWrite(CultureInfo.InvariantCulture, $"{execution.Job.Value}.{date:D8}T{clock:D6}Z", out var length)
-            ? StableHash.Of(text[..length])
-            : StableHash.Of(execution.ToString());
+            ? StableHash.Compute(text[..length])
+            : StableHash.Compute(execution.ToString());
     }
 
-    private static IReadOnlyList<NodeInfo> Sift(Target target, IReadOnlyList<NodeInfo> nodes) => [.. nodes.Where(n => Matches(target, n))];
+    private static IReadOnlyList<NodeInfo> FilterMatching(Target target, IReadOnlyList<NodeInfo> nodes) => [.. nodes.Where(n => Matches(target, n))];
 
-    private static NodeList IndexOf(IReadOnlyList<NodeInfo> nodes)
+    private static NodeList AsNodeList(IReadOnlyList<NodeInfo> nodes)
     {
         if (nodes is NodeList indexed) return indexed;
         indexed = new NodeList();

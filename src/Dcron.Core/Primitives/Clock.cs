@@ -10,5 +10,5 @@ public static class Clock
     }
 
     /// <summary>Whether a wait until <paramref name="at"/> is over. It also ends if more than <paramref name="longest"/> remains, which means that the clock was set back.</summary>
-    public static bool Reaches(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) => now >= at || at - now > longest;
+    public static bool HasReached(this DateTimeOffset now, DateTimeOffset at, TimeSpan longest) => now >= at || at - now > longest;
 }

@@ -31,7 +31,7 @@ public static class DurationText
         var nextUnit = 0;
         while (!rest.IsEmpty)
         {
-            if (!TakeNumber(ref rest, out var number) || !TakeUnit(ref rest, ref nextUnit, out var ticks)) return false;
+            if (!TryReadNumber(ref rest, out var number) || !TryReadUnit(ref rest, ref nextUnit, out var ticks)) return false;
             total += (Int128)number * ticks;
         }
 
@@ -41,7 +41,7 @@ public static class DurationText
     }
 
     /// <summary>An error message for a number without a unit, or null for any other text.</summary>
-    public static string? AskForUnit(string? text) =>
+    public static string? GetMissingUnitHint(string? text) =>
         uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n) ? $"{n} has no unit; use {n}s, {n}m or {n}h" : null;
 
     /// <exception cref="FormatException">The text is not a duration.</exception>
@@ -65,7 +65,7 @@ public static class DurationText
         return text.Length == 0 ? "0s" : text.ToString();
     }
 
-    private static bool TakeNumber(ref ReadOnlySpan<char> rest, out long number)
+    private static bool TryReadNumber(ref ReadOnlySpan<char> rest, out long number)
     {
         var digits = rest.IndexOfAnyExceptInRange('0', '9');
         number = 0;
@@ -74,7 +74,7 @@ public static class DurationText
         return true;
     }
 
-    private static bool TakeUnit(ref ReadOnlySpan<char> rest, ref int nextUnit, out long ticks)
+    private static bool TryReadUnit(ref ReadOnlySpan<char> rest, ref int nextUnit, out long ticks)
     {
         var letters = rest.IndexOfAnyInRange('0', '9');
         var name = letters < 0 ? rest : rest[..letters];

@@ -4,13 +4,13 @@ namespace Dcron.Core.Primitives;
 public static class Excerpt
 {
     /// <summary>Shortens user input for quoting in an error message.</summary>
-    public static string Of(string text) => Within(text, 80);
+    public static string Shorten(string text) => Truncate(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
-    public static string Within(string text, int length) => text.Length > length ? First(text, length - 3) + "..." : text;
+    public static string Truncate(string text, int length) => text.Length > length ? First(text, length - 3) + "..." : text;
 
     /// <summary>The first characters and an ellipsis.</summary>
-    public static string Head(string text, int most) => text.Length <= most ? text : First(text, most) + "…";
+    public static string Head(string text, int maxLength) => text.Length <= maxLength ? text : First(text, maxLength) + "…";
 
     // Half of a surrogate pair cannot be encoded.
     private static string First(string text, int count) => text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];

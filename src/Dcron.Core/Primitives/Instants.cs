@@ -19,7 +19,7 @@ public static partial class Instants
     public static bool TryParse(string? text, out DateTimeOffset at)
     {
         at = default;
-        if (text is null || Shape().Match(text) is not { Success: true } shape) return false;
+        if (text is null || TimestampRegex().Match(text) is not { Success: true } shape) return false;
         var fraction = shape.Groups["fraction"].Value;
         var offset = shape.Groups["offset"].Value is "Z" or "z" ? "+00:00" : shape.Groups["offset"].Value;
         return DateTimeOffset.TryParseExact(
@@ -28,10 +28,10 @@ public static partial class Instants
     }
 
     /// <summary>Whether the text has the syntax of a timestamp, even if the date does not exist.</summary>
-    public static bool HasShape(string text) => Shape().IsMatch(text);
+    public static bool HasTimestampSyntax(string text) => TimestampRegex().IsMatch(text);
 
     /// <summary>Like <see cref="TryParse"/>, but only for the years 1970 to 9000, so that date arithmetic cannot overflow.</summary>
-    public static bool TryParseNear(string? text, out DateTimeOffset at) => TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
+    public static bool TryParseInSafeRange(string? text, out DateTimeOffset at) => TryParse(text, out at) && at.Year is >= 1970 and <= 9000;
 
     public static DateTimeOffset Earlier(DateTimeOffset a, DateTimeOffset b) => a < b ? a : b;
 
@@ -58,5 +58,5 @@ public static partial class Instants
     [GeneratedRegex(
         @"^(?<date>\d{4}-\d\d-\d\d)[Tt ](?<time>\d\d:\d\d:\d\d)(\.(?<fraction>\d+))?(?<offset>[Zz]|[+-]\d\d:\d\d)$",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Shape();
+    private static partial Regex TimestampRegex();
 }

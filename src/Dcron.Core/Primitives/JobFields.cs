@@ -28,7 +28,7 @@ public sealed class JobFields
         if (ReferenceEquals(one, other)) return true;
         if (one is null || one.GetType() != other?.GetType()) return false;
         if (one is IList parts) return AreAllEqual(parts, (IList)other);
-        foreach (var property in Of(one.GetType()))
+        foreach (var property in GetProperties(one.GetType()))
         {
             if (property.PartType is null && property.IsEqualIn(one, other)) continue;
             var (a, b) = (property.ValueIn(one), property.ValueIn(other));
@@ -39,14 +39,14 @@ public sealed class JobFields
     }
 
     /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>. Null if there is none.</summary>
-    public string? FirstSet(object? part)
+    public string? FindFirstSetField(object? part)
     {
         if (part is null) return null;
-        if (part is IList parts) return Items(parts).Select(FirstSet).FirstOrDefault(path => path is not null);
-        foreach (var property in Of(part.GetType()))
+        if (part is IList parts) return Items(parts).Select(FindFirstSetField).FirstOrDefault(path => path is not null);
+        foreach (var property in GetProperties(part.GetType()))
         {
             if (property.PartType is null && property.IsSetIn(part)) return property.Name;
-            if (property.PartType is not null && FirstSet(property.ValueIn(part)) is { } path) return $"{property.Name}.{path}";
+            if (property.PartType is not null && FindFirstSetField(property.ValueIn(part)) is { } path) return $"{property.Name}.{path}";
         }
 
         return null;
@@ -54,7 +54,7 @@ public sealed class JobFields
 
     /// <summary>Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.</summary>
     public IEnumerable<(string Path, string Text)> Texts(object part, string prefix = "") =>
-        Of(part.GetType()).SelectMany(property => property.ValueIn(part) switch
+        GetProperties(part.GetType()).SelectMany(property => property.ValueIn(part) switch
         {
             string text => [(prefix + property.Name, text)],
             ImmutableSortedDictionary<string, string> map => map.Select(entry => ($"{prefix}{property.Name}.{entry.Key}", entry.Value)),
@@ -64,7 +64,7 @@ public sealed class JobFields
 
     /// <summary>A copy that has <paramref name="text"/> in place of each of its <see cref="Texts"/>.</summary>
     public T WithTexts<T>(T part, string text) where T : class =>
-        Of(part.GetType()).Aggregate(part, (copy, property) => property.ValueIn(copy) switch
+        GetProperties(part.GetType()).Aggregate(part, (copy, property) => property.ValueIn(copy) switch
         {
             string => (T)property.With(copy, text),
             ImmutableSortedDictionary<string, string> map => (T)property.With(copy, map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))),
@@ -72,10 +72,10 @@ public sealed class JobFields
             _ => copy,
         });
 
-    private JobProperty[] Of(Type type) => byType.GetOrAdd(type, static (key, self) => [.. JobProperty.Of(key).Where(self.Includes)], this);
+    private JobProperty[] GetProperties(Type type) => byType.GetOrAdd(type, static (key, self) => [.. JobProperty.ForType(key).Where(self.Includes)], this);
 
     // An abstract part is always included, because its fields depend on the concrete type.
-    private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || Of(part).Length > 0 : includes(property.Traits);
+    private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || GetProperties(part).Length > 0 : includes(property.Traits);
 
     private bool AreAllEqual(IList parts, IList others) =>
         parts.Count == others.Count && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));

@@ -19,24 +19,24 @@ public readonly record struct JobId : IComparable<JobId>
 
     public static bool TryOf([NotNullWhen(true)] string? text, out JobId id)
     {
-        var valid = text is { Length: > 0 and <= MaxLength } && text.All(Allowed);
+        var valid = text is { Length: > 0 and <= MaxLength } && text.All(IsAllowed);
         id = valid ? new JobId(text!) : default;
         return valid;
     }
 
     /// <summary>Explains an invalid name: the naming rule, plus the excess length or a similar valid name.</summary>
-    public static string WhyNot(string text)
+    public static string WhyInvalid(string text)
     {
         if (text.Length > MaxLength) return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
         // A letter and its accent can be two characters that look like one, as in macOS file names.
         var letters = text.Trim().ToLowerInvariant().Where(c => !IsAccent(c));
-        var near = new string([.. letters.Select(c => Allowed(c) ? c : '-')]).Trim('-');
+        var near = new string([.. letters.Select(c => IsAllowed(c) ? c : '-')]).Trim('-');
         if (near.Length == 0 || near == text) return Rule;
         return $"{Rule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
     /// <summary>The job's partition, given the number of <paramref name="partitions"/>. The mapping must never change.</summary>
-    public int PartitionOf(int partitions) => (int)(StableHash.Of(Value) % (ulong)partitions);
+    public int PartitionOf(int partitions) => (int)(StableHash.Compute(Value) % (ulong)partitions);
 
     public int CompareTo(JobId other) => string.CompareOrdinal(Value, other.Value);
 
@@ -49,6 +49,6 @@ public readonly record struct JobId : IComparable<JobId>
 
     private static bool IsAccent(char c) => char.GetUnicodeCategory(c) == UnicodeCategory.NonSpacingMark;
 
-    private static bool Allowed(char c) =>
+    private static bool IsAllowed(char c) =>
         c is >= 'a' and <= 'z' or >= '0' and <= '9' or '_' or '-' || (c > 127 && char.GetUnicodeCategory(c) == UnicodeCategory.LowercaseLetter);
 }

@@ -21,7 +21,7 @@ internal sealed class JobProperty(PropertyInfo property)
 
     public JobFieldAttribute Traits => declared ?? Unclassified;
 
-    public static IEnumerable<JobProperty> Of(Type type) =>
+    public static IEnumerable<JobProperty> ForType(Type type) =>
         type.GetProperties().Where(one => one.SetMethod is { IsPublic: true }).Select(one => new JobProperty(one));
 
     public object? ValueIn(object owner) => (accessor ??= CreateAccessor()).ValueIn(owner);

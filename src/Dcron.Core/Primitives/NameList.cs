@@ -6,8 +6,8 @@ public static class NameList
     private const int Max = 5;
 
     /// <summary>The first few names, and the number of remaining ones.</summary>
-    public static string Some(IReadOnlyList<string> names) => Some(names, Max);
+    public static string Summarize(IReadOnlyList<string> names) => Summarize(names, Max);
 
-    public static string Some(IReadOnlyList<string> names, int max) =>
+    public static string Summarize(IReadOnlyList<string> names, int max) =>
         names.Count <= max ? string.Join(", ", names) : $"{string.Join(", ", names.Take(max))} and {names.Count - max} more";
 }

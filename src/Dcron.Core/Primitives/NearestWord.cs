@@ -4,14 +4,14 @@ namespace Dcron.Core.Primitives;
 public static class NearestWord
 {
     /// <summary>The candidate with the smallest edit distance, or null if more than a third of the word would have to change.</summary>
-    public static string? Of(string word, IEnumerable<string> candidates)
+    public static string? Find(string word, IEnumerable<string> candidates)
     {
         string? nearest = null;
         var fewest = Math.Max(1, word.Length / 3) + 1;
         foreach (var candidate in candidates)
         {
             if (Math.Abs(candidate.Length - word.Length) >= fewest) continue;
-            var edits = Edits(word, candidate);
+            var edits = EditDistance(word, candidate);
             if (edits < fewest) (nearest, fewest) = (candidate, edits);
         }
 
@@ -19,7 +19,7 @@ public static class NearestWord
     }
 
     // Case-insensitive Levenshtein distance.
-    private static int Edits(string a, string b)
+    private static int EditDistance(string a, string b)
     {
         var row = new int[b.Length + 1];
         for (var j = 0; j <= b.Length; j++) row[j] = j;

@@ -8,19 +8,19 @@ public static class Outcomes
         [Outcome.Failed, Outcome.TimedOut, Outcome.Lost, Outcome.Cancelled, Outcome.Skipped, Outcome.Succeeded];
 
     /// <exception cref="ArgumentException">There is no attempt, or an outcome is unknown.</exception>
-    public static Outcome Of(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => Decisive(attempts).Outcome;
+    public static Outcome FromAttempts(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => GetDecidingAttempt(attempts).Outcome;
 
     /// <summary>The attempt that determines the execution's outcome: the worst of the last attempts, with ties broken by node name.</summary>
     /// <exception cref="ArgumentException">There is no attempt, or an outcome is unknown.</exception>
-    public static (string Node, int Number, Outcome Outcome) Decisive(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts)
+    public static (string Node, int Number, Outcome Outcome) GetDecidingAttempt(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts)
     {
         var all = attempts.ToList();
         if (all.Count == 0) throw new ArgumentException("An execution without attempts has no outcome.", nameof(attempts));
         if (all.Count == 1) return all[0];
-        return Deciding(all).OrderBy(a => Rank(a.Outcome)).ThenBy(a => a.Node, StringComparer.Ordinal).First();
+        return GetLastAttempts(all).OrderBy(a => Rank(a.Outcome)).ThenBy(a => a.Node, StringComparer.Ordinal).First();
     }
 
-    private static List<(string Node, int Number, Outcome Outcome)> Deciding(List<(string Node, int Number, Outcome Outcome)> all)
+    private static List<(string Node, int Number, Outcome Outcome)> GetLastAttempts(List<(string Node, int Number, Outcome Outcome)> all)
     {
         var counted = all.Where(a => a.Outcome != Outcome.Skipped).ToList();
         if (counted.Count == 0) return all;
@@ -31,7 +31,7 @@ public static class Outcomes
             var nodes = round.Select(a => a.Node).ToHashSet();
             foreach (var attempt in round.OrderBy(a => a.Node, StringComparer.Ordinal))
             {
-                var replaced = Replaced(last, attempt, nodes);
+                var replaced = FindReplacedIndex(last, attempt, nodes);
                 if (replaced < 0) last.Add(attempt);
                 else last[replaced] = attempt;
             }
@@ -40,16 +40,16 @@ public static class Outcomes
         return last;
     }
 
-    private static int Replaced(
+    private static int FindReplacedIndex(
         List<(string Node, int Number, Outcome Outcome)> last, (string Node, int Number, Outcome Outcome) attempt, HashSet<string> round)
     {
         var own = last.FindIndex(a => a.Node == attempt.Node && a.Number < attempt.Number);
         if (own >= 0 || attempt.Number == 1) return own;
 
-        var free = last.FindIndex(a => Free(a) && a.Outcome == Outcome.Lost);
-        return free >= 0 ? free : last.FindIndex(Free);
+        var free = last.FindIndex(a => IsReplaceable(a) && a.Outcome == Outcome.Lost);
+        return free >= 0 ? free : last.FindIndex(IsReplaceable);
 
-        bool Free((string Node, int Number, Outcome Outcome) a) => a.Number == attempt.Number - 1 && !round.Contains(a.Node) && a.Outcome != Outcome.Succeeded;
+        bool IsReplaceable((string Node, int Number, Outcome Outcome) a) => a.Number == attempt.Number - 1 && !round.Contains(a.Node) && a.Outcome != Outcome.Succeeded;
     }
 
     private static int Rank(Outcome outcome)

@@ -9,9 +9,9 @@ public static class OutputNotes
     public const string NotMasked = "[the secret '";
     public const string Removed = "[output removed: the history reached ";
     public const string Deleted = "[output deleted]\n";
-    public const string Cut = "[... ";
+    public const string Truncated = "[... ";
 
-    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Deleted.TrimEnd(), Cut];
+    private static readonly string[] Prefixes = [NotMailed, MailPending, NotCopied, NotMasked, Removed, Deleted.TrimEnd(), Truncated];
 
     public static bool IsNote(string line) => Array.Exists(Prefixes, prefix => line.StartsWith(prefix, StringComparison.Ordinal));
 }

@@ -15,7 +15,7 @@ public static partial class Redaction
         try
         {
             var parts = new DbConnectionStringBuilder { ConnectionString = text };
-            foreach (var key in parts.Keys.Cast<string>().Where(SecretNames.Includes).ToList()) parts[key] = Mask;
+            foreach (var key in parts.Keys.Cast<string>().Where(SecretNames.IsSecret).ToList()) parts[key] = Mask;
             return parts.ConnectionString;
         }
         catch (ArgumentException)

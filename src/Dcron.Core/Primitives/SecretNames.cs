@@ -14,7 +14,7 @@ public static class SecretNames
 
     private static readonly string[] Locations = ["file", "path", "dir", "_uri", "endpoint"];
 
-    public static bool Includes(string name) =>
+    public static bool IsSecret(string name) =>
         Words.Concat(Keys).Any(word => name.Contains(word, StringComparison.OrdinalIgnoreCase)) || name.Equals("pwd", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Whether the name refers to a location, as <c>TOKEN_FILE</c> does. Such a value is not masked in output.</summary>

@@ -5,9 +5,9 @@ namespace Dcron.Core.Primitives;
 /// <summary>A 64-bit hash that is identical across processes, nodes and releases: FNV-1a over UTF-8, then a finalizer that mixes the low bits. Partitioning, load spreading and placement depend on it, so its values must never change.</summary>
 public static class StableHash
 {
-    public static ulong Of(string text) => Of(text.AsSpan());
+    public static ulong Compute(string text) => Compute(text.AsSpan());
 
-    public static ulong Of(ReadOnlySpan<char> text)
+    public static ulong Compute(ReadOnlySpan<char> text)
     {
         const ulong offset = 14695981039346656037;
         const ulong prime = 1099511628211;

@@ -19,7 +19,7 @@ public static class StoredReason
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
     private const int MaxDepth = 8;
 
-    private static readonly (string Prefix, MissReason Reason)[] Classes =
+    private static readonly (string Prefix, MissReason Reason)[] ReasonsByPrefix =
     [
         ("calendar '", MissReason.Calendar), ("blackout '", MissReason.Calendar),
         ("the job was paused", MissReason.Paused), ("misfire: the job was paused", MissReason.Paused),
@@ -33,7 +33,7 @@ public static class StoredReason
 
     /// <summary>Rewords a reason for display. Do not use it for JSON fields or piped output. Unknown text is returned unchanged.</summary>
     [return: NotNullIfNotNull(nameof(reason))]
-    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || Starts(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
+    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || HasPrefix(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
 
     /// <summary>Why a due time was skipped with this text.</summary>
     public static MissReason Classify(string reason)
@@ -41,16 +41,16 @@ public static class StoredReason
         if (IsUnrecorded(reason)) return MissReason.NoRecord;
         if (reason.Contains(", and no more may", StringComparison.Ordinal)) return MissReason.QueueFull;
         if (IsOutsideRun(reason) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal)) return MissReason.NotRequired;
-        foreach (var (prefix, found) in Classes)
-            if (Starts(reason, prefix)) return found;
+        foreach (var (prefix, found) in ReasonsByPrefix)
+            if (HasPrefix(reason, prefix)) return found;
         return MissReason.Unclassified;
     }
 
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
-    public static bool IsMisfire(string reason) => Starts(reason, "misfire:");
+    public static bool IsMisfire(string reason) => HasPrefix(reason, "misfire:");
 
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
-    public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || Starts(reason, NotStartedPrefix);
+    public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || HasPrefix(reason, NotStartedPrefix);
 
     public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
@@ -67,12 +67,12 @@ public static class StoredReason
     public static string Mark(string by, string why) => $"{MarkPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
 
     /// <summary>Whether the due time was marked as succeeded. The history records that as skipped, and the job's last outcomes as succeeded.</summary>
-    public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && Starts(reason ?? "", MarkPrefix);
+    public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && HasPrefix(reason ?? "", MarkPrefix);
 
     /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
-    internal static string NoteOfMark(string reason)
+    internal static string GetMarkNote(string reason)
     {
-        if (reason.Split(": ", 2) is not [var head, var why] || !Starts(head, MarkPrefix)) return reason;
+        if (reason.Split(": ", 2) is not [var head, var why] || !HasPrefix(head, MarkPrefix)) return reason;
         var hasAuthor = head.Length > MarkPrefix.Length;
         return hasAuthor ? $"{why} ({head[(MarkPrefix.Length + 1)..]})" : why;
     }
@@ -81,10 +81,10 @@ public static class StoredReason
 
     internal static bool IsUnrecorded(string reason) => reason.EndsWith(UnrecordedSuffix, StringComparison.Ordinal);
 
-    internal static bool IsDeclined(string reason) => Starts(reason, DeclinedPrefix);
+    internal static bool IsDeclined(string reason) => HasPrefix(reason, DeclinedPrefix);
 
     /// <summary>The job was skipped because of an upstream job.</summary>
-    internal static bool IsDependency(string reason) => Starts(reason, DependencyPrefix);
+    internal static bool IsDependency(string reason) => HasPrefix(reason, DependencyPrefix);
 
     internal static string WithoutDependencyPrefix(string reason) => IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
 
@@ -97,39 +97,39 @@ public static class StoredReason
     /// <summary>Only one branch of a workflow was run, so a job that joins several branches was not part of the run.</summary>
     private static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
 
-    internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
+    internal static bool IsOverlap(string reason) => HasPrefix(reason, "overlap:");
 
-    internal static bool IsReplaced(string reason) => Starts(reason, "replaced by ");
+    internal static bool IsReplaced(string reason) => HasPrefix(reason, "replaced by ");
 
-    internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);
+    internal static bool IsCooldown(string reason) => HasPrefix(reason, CooldownPrefix);
 
     /// <summary>Whether a skip without an execution can be omitted from a report. Single overlaps are intended, but still reported.</summary>
     internal static bool IsIntendedSkip(string reason) =>
-        (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended()) || Starts(reason, DependencyPrefix + "'");
+        (Classify(reason) is not MissReason.Overlap and var found && found.IsIntended()) || HasPrefix(reason, DependencyPrefix + "'");
 
     /// <summary>The node's execution policy forbids the attempt.</summary>
-    internal static bool IsNotAllowed(string reason) => Starts(reason, NotAllowedPrefix);
+    internal static bool IsNotAllowed(string reason) => HasPrefix(reason, NotAllowedPrefix);
 
     /// <summary>The attempt failed to start because of its node, not its job.</summary>
     internal static bool IsNodeFault(string reason) =>
-        Starts(reason, NotStartedPrefix + "the node ") || Starts(reason, NotStartedPrefix + "the limits of dcron.executor.limits ");
+        HasPrefix(reason, NotStartedPrefix + "the node ") || HasPrefix(reason, NotStartedPrefix + "the limits of dcron.executor.limits ");
 
-    internal static string WithoutNotStartedPrefix(string reason) => Starts(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
+    internal static string WithoutNotStartedPrefix(string reason) => HasPrefix(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
 
     /// <summary>What release 0.1.0 reports for an attempt that was cut off by the shutdown of its node.</summary>
     internal static bool IsLegacyCutOff(string reason) => reason == "the node stopped before it had ended";
 
-    private static bool Starts(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
+    private static bool HasPrefix(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
 
     // An alert's cause is a dependency reason without its prefix, so the templates omit the prefix.
     private static string Reword(string reason, int depth)
     {
         if (depth == 0) return reason;
-        if (IsDependency(reason) && ByTemplate(WithoutDependencyPrefix(reason), depth) is { } text) return text;
-        return ByTemplate(reason, depth) ?? reason;
+        if (IsDependency(reason) && ApplyTemplates(WithoutDependencyPrefix(reason), depth) is { } text) return text;
+        return ApplyTemplates(reason, depth) ?? reason;
     }
 
-    private static string? ByTemplate(string reason, int depth)
+    private static string? ApplyTemplates(string reason, int depth)
     {
         Func<string, string> nested = inner => Reword(inner, depth - 1);
         foreach (var template in Templates)

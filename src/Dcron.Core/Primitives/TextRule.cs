@@ -10,22 +10,22 @@ namespace Dcron.Core.Primitives;
 internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines = false, bool Empty = false)
 {
     /// <summary>Returns the validation error, or null if the text is valid.</summary>
-    public string? Wrong(string text)
+    public string? Validate(string text)
     {
         if (text.Length == 0) return Empty ? null : "must not be empty; leave the field out instead";
         if (text.Length > MaxBytes || Encoding.UTF8.GetByteCount(text) > MaxBytes) return $"must not be longer than {MaxBytes} bytes";
         foreach (var c in text)
-            if (Forbidden(c)) return $"must not contain the control character U+{(int)c:X4}";
+            if (IsForbidden(c)) return $"must not contain the control character U+{(int)c:X4}";
 
         return null;
     }
 
     /// <summary>Shortens the text and replaces control characters, for use in a message or a field path.</summary>
-    public static string Shown(string text)
+    public static string ToPrintable(string text)
     {
         var cut = text.Length > 60 ? text[..57] + "..." : text;
         return cut.Any(char.IsControl) ? new string([.. cut.Select(c => char.IsControl(c) ? '\uFFFD' : c)]) : cut;
     }
 
-    private bool Forbidden(char c) => char.IsControl(c) && c != '\t' && !(Lines && c is '\n' or '\r');
+    private bool IsForbidden(char c) => char.IsControl(c) && c != '\t' && !(Lines && c is '\n' or '\r');
 }

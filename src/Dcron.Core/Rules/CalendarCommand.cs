@@ -35,6 +35,6 @@ public abstract record CalendarReply
 public sealed record CalendarSummary(
     CalendarId Name, string Description, string? TimeZone, int Dates, int Yearly, ImmutableSortedSet<DayOfWeek> Weekly, int Windows, bool Blackout)
 {
-    public static CalendarSummary Of(CalendarDefinition c) =>
+    public static CalendarSummary FromDefinition(CalendarDefinition c) =>
         new(c.Name, c.Description, c.TimeZone, c.Dates.Count, c.Yearly.Count, c.Weekly, c.Windows.Length, c.Blackout is not null);
 }

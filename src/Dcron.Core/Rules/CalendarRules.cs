@@ -7,7 +7,7 @@ namespace Dcron.Core.Rules;
 /// <summary>Decides the result of calendar commands, without side effects.</summary>
 public static class CalendarRules
 {
-    private const int FewJobs = 5;
+    private const int MaxListedJobs = 5;
 
     /// <param name="Reply">If not null, send this reply and change nothing.</param>
     /// <param name="Put">The calendar to save. Null if it is deleted or unchanged.</param>
@@ -31,9 +31,9 @@ public static class CalendarRules
     public static string? WhyNotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
     {
         if (users == 0) return null;
-        var first = string.Join(", ", names.Order().Take(FewJobs));
+        var first = string.Join(", ", names.Order().Take(MaxListedJobs));
         var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
-        return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > FewJobs ? ", ..." : "")}; remove it from {them} first";
+        return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > MaxListedJobs ? ", ..." : "")}; remove it from {them} first";
     }
 
     private static Decision Put(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)

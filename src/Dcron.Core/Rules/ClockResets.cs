@@ -13,17 +13,17 @@ public static class ClockResets
     public static Decision Reset(Decision decision)
     {
         var job = decision.Job;
-        if (!IsAhead(job.Cursor, decision.Context.Horizon)) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (!IsAhead(job.Cursor, decision.Context.Horizon)) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         Rewind(decision, decision.Now);
         Planning.Plan(decision);
-        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     /// <summary>Moves the job's timestamps back. It stores the whole state as a restore does, so it needs no new storage format.</summary>
     public static void Rewind(Decision decision, DateTimeOffset now)
     {
         if (decision.State is not { Deleted: false } job) return;
-        var second = JobState.WholeSecond(now);
+        var second = JobState.TruncateToSecond(now);
         var rewound = job with
         {
             Cursor = Instants.Earlier(job.Cursor, second),

@@ -36,10 +36,10 @@ public sealed class Decision(JobState? state, PlanningContext context)
     /// <summary>Applies these calendars for the rest of the decision.</summary>
     internal void Bind(CalendarCatalogue calendars)
     {
-        if (State is not null) State = State.Bind(calendars);
+        if (State is not null) State = State.BindCalendars(calendars);
     }
 
-    internal Decision Answer(JobReply reply)
+    internal Decision WithReply(JobReply reply)
     {
         Reply = reply;
         return this;
@@ -62,21 +62,21 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
     public CalendarCatalogue Calendars { get; init; } = CalendarCatalogue.Empty;
 
     /// <summary>When this scheduler took over the job. The grace period for a missing node starts no earlier, because executors need time to report.</summary>
-    public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
+    public DateTimeOffset ActiveSince { get; init; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether this new scheduler is still waiting for some executors to report.</summary>
     public bool AwaitsNodes { get; init; }
 
     /// <summary>Whether a due time should wait for the remaining executors. Otherwise the first to report would get all the work, and a job for all nodes would run only on them.</summary>
-    internal bool IsTooEarlyFor(Target target, DateTimeOffset due) => AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
+    internal bool ShouldWaitForNodes(Target target, DateTimeOffset due) => AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
 
     /// <summary>Executors that are stopping or stopped, and have not returned.</summary>
     public ImmutableArray<StoppedNode> Stopped { get; init; } = [];
 
     /// <summary>When a job's wait for a node begins, given that it needs one from <paramref name="from"/>. If a matching node shuts down gracefully, the wait begins only once it has left, because it cannot restart while it finishes its work.</summary>
-    internal DateTimeOffset WithoutNodeSince(Target target, DateTimeOffset from)
+    internal DateTimeOffset GetNodeWaitStart(Target target, DateTimeOffset from)
     {
-        var since = Instants.Later(from, Since);
+        var since = Instants.Later(from, ActiveSince);
         foreach (var stopped in Stopped)
             if (stopped.LeftAt > since && Targeting.Matches(target, stopped.Node)) since = stopped.LeftAt;
         return since;
@@ -86,9 +86,9 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
     public Func<AttemptId, bool> HasStarted { get; init; } = _ => false;
 
     /// <summary>The dependent jobs of each job.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; init; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
-    internal ImmutableArray<JobId> FollowersOf(JobId job) => Followers.GetValueOrDefault(job, []);
+    internal ImmutableArray<JobId> DependentsOf(JobId job) => Dependents.GetValueOrDefault(job, []);
 
     /// <summary>Why the current job is quarantined, which means that its schedule cannot be evaluated. Null if it is not.</summary>
     public string? Fault { get; init; }

@@ -11,33 +11,33 @@ public sealed class DependencyGraph
     private long lastReservation;
 
     /// <summary>The dependent jobs of each job, sorted by name.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; private set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; private set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The upstream jobs of each job, including pending saves.</summary>
     public IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> Parents => jobs.Select(j => KeyValuePair.Create(j.Key, j.Value.All.ToImmutableArray()));
 
     /// <summary>The dependency cycle that these parents would create, from the job through its dependents back to itself. Null if there is none.</summary>
-    public ImmutableArray<JobId>? CircleOf(JobId job, ImmutableArray<JobId> parents)
+    public ImmutableArray<JobId>? FindCycle(JobId job, ImmutableArray<JobId> parents)
     {
         var cameFrom = new Dictionary<JobId, JobId>();
         var next = new Queue<JobId>([job]);
         while (next.TryDequeue(out var at))
         {
-            if (parents.Contains(at)) return Path(cameFrom, job, at);
-            foreach (var follower in Followers.GetValueOrDefault(at, []))
-                if (follower != job && cameFrom.TryAdd(follower, at)) next.Enqueue(follower);
+            if (parents.Contains(at)) return BuildCyclePath(cameFrom, job, at);
+            foreach (var dependent in Dependents.GetValueOrDefault(at, []))
+                if (dependent != job && cameFrom.TryAdd(dependent, at)) next.Enqueue(dependent);
         }
 
         return null;
     }
 
     /// <summary>Returns a refusal if these parents would create a dependency cycle, or else null.</summary>
-    public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => CircleOf(job, parents) is { } circle
+    public JobReply.Refused? RefuseIfCyclic(JobId job, ImmutableArray<JobId> parents) => FindCycle(job, parents) is { } circle
         ? new JobReply.Refused($"after: '{job}' would run after itself: {string.Join(" -> ", circle)}; take one of these out of the other's `after`")
         : null;
 
     /// <summary>Reserves the dependencies of a job that is about to be saved.</summary>
-    /// <returns>An increasing reservation number, to pass to <see cref="Settle"/>.</returns>
+    /// <returns>An increasing reservation number, to pass to <see cref="Commit"/>.</returns>
     public long Reserve(JobId job, ImmutableArray<JobId> parents)
     {
         Change(job, edges => edges with { Reserved = edges.Reserved.Add((++lastReservation, parents)) });
@@ -45,14 +45,14 @@ public sealed class DependencyGraph
     }
 
     /// <summary>Records the job's saved parents, and releases reservations up to this one, which were either saved or lost.</summary>
-    public void Settle(JobId job, long reservation, ImmutableArray<JobId> parents) =>
+    public void Commit(JobId job, long reservation, ImmutableArray<JobId> parents) =>
         Change(job, edges => new Edges(parents, edges.Reserved.RemoveAll(r => r.Number <= reservation)));
 
     /// <summary>Replaces the saved dependencies of all jobs in one partition.</summary>
-    public void SettleAll(Func<JobId, bool> isOfPartition, IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> saved)
+    public void CommitPartition(Func<JobId, bool> isOfPartition, IEnumerable<KeyValuePair<JobId, ImmutableArray<JobId>>> saved)
     {
         var now = saved.ToDictionary();
-        foreach (var job in jobs.Keys.Where(isOfPartition).Union(now.Keys).ToList()) Settle(job, 0, now.GetValueOrDefault(job, []));
+        foreach (var job in jobs.Keys.Where(isOfPartition).Union(now.Keys).ToList()) Commit(job, 0, now.GetValueOrDefault(job, []));
     }
 
     /// <summary>Returns the parents that have gained or lost a dependent job since the last call.</summary>
@@ -69,18 +69,18 @@ public sealed class DependencyGraph
         var after = change(before);
         if (after.IsEmpty) jobs.Remove(job);
         else jobs[job] = after;
-        foreach (var parent in before.All.Except(after.All)) SetFollowers(parent, followers => followers.Remove(job));
-        foreach (var parent in after.All.Except(before.All)) SetFollowers(parent, followers => [.. followers.Append(job).Order()]);
+        foreach (var parent in before.All.Except(after.All)) SetDependents(parent, dependents => dependents.Remove(job));
+        foreach (var parent in after.All.Except(before.All)) SetDependents(parent, dependents => [.. dependents.Append(job).Order()]);
     }
 
-    private void SetFollowers(JobId parent, Func<ImmutableArray<JobId>, ImmutableArray<JobId>> change)
+    private void SetDependents(JobId parent, Func<ImmutableArray<JobId>, ImmutableArray<JobId>> change)
     {
-        var followers = change(Followers.GetValueOrDefault(parent, []));
+        var dependents = change(Dependents.GetValueOrDefault(parent, []));
         changed = changed.Add(parent);
-        Followers = followers.IsEmpty ? Followers.Remove(parent) : Followers.SetItem(parent, followers);
+        Dependents = dependents.IsEmpty ? Dependents.Remove(parent) : Dependents.SetItem(parent, dependents);
     }
 
-    private static ImmutableArray<JobId> Path(Dictionary<JobId, JobId> cameFrom, JobId job, JobId last)
+    private static ImmutableArray<JobId> BuildCyclePath(Dictionary<JobId, JobId> cameFrom, JobId job, JobId last)
     {
         var path = new List<JobId> { job };
         for (var at = last; at != job; at = cameFrom[at]) path.Add(at);

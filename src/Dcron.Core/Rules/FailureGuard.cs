@@ -10,28 +10,28 @@ internal static class FailureGuard
     /// <summary>Call it in the decision that ends the execution, so that the failure and the pause are one journal write.</summary>
     public static void PauseIfReached(Decision decision, ExecutionId ended, Outcome outcome)
     {
-        if (!FailureStreak.Counts(outcome) || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job) return;
+        if (!FailureStreak.IsFailure(outcome) || decision.State is not { Deleted: false, Definition.PauseAfterFailures: > 0 and var limit } job) return;
         // Replace a pause that expires or belongs to a rule, because after it the job would fail again unattended.
         if (job.ConsecutiveFailures < limit || job.Pause?.Outlasts(until: null) == true) return;
 
         var count = job.ConsecutiveFailures;
         var failures = count == 1 ? $"execution {ended} failed" : $"{count} consecutive executions failed, most recently {ended}";
         var reason = $"{failures} (pauseAfterFailures is {limit}); fix the cause, then resume the job";
-        Pauses.Hold(decision, new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard });
+        Pauses.PauseAndRevoke(decision, new JobEvent.Paused(job.Name, decision.Now, reason) { By = Pause.ByFailureGuard });
     }
 
     /// <summary>An execution whose outcome must be known before another may get a node, or null if there is none.</summary>
     /// <param name="waiting">The waiting execution, or null for a new one, which comes after all open ones.</param>
-    public static OpenExecution? Awaited(JobState job, OpenExecution? waiting)
+    public static OpenExecution? FindBlockingExecution(JobState job, OpenExecution? waiting)
     {
-        if (job.Definition.PauseAfterFailures == 0 || (waiting is not null && (waiting.Forced || HasHadNode(waiting)))) return null;
+        if (job.Definition.PauseAfterFailures == 0 || (waiting is not null && (waiting.Forced || WasEverPlaced(waiting)))) return null;
 
         // At or above the limit, as with manual runs of the paused job, executions run one at a time.
         var room = Math.Max(1, job.Definition.PauseAfterFailures - job.ConsecutiveFailures);
         OpenExecution? first = null;
         foreach (var open in job.Open)
         {
-            if (job.IsOrphan(open) || (waiting is not null && !HasHadNode(open) && !OverlapRules.IsBefore(open, waiting))) continue;
+            if (job.IsOrphan(open) || (waiting is not null && !WasEverPlaced(open) && !OverlapRules.IsBefore(open, waiting))) continue;
 
             first ??= open;
             if (--room == 0) return first;
@@ -40,5 +40,5 @@ internal static class FailureGuard
         return null;
     }
 
-    private static bool HasHadNode(OpenExecution open) => open.Attempts.Any(attempt => !PendingPlacement.IsNowhere(attempt.Id));
+    private static bool WasEverPlaced(OpenExecution open) => open.Attempts.Any(attempt => !PendingPlacement.HasPlaceholderNode(attempt.Id));
 }

@@ -40,7 +40,7 @@ public static class ImportedLines
     private static Duplication CompareMachines(JobDefinition line, JobDefinition job, string source, LineSite site)
     {
         if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase)) return Duplication.Certain;
-        if (!Targeting.Matches(job.Demand, site.Node)) return Duplication.None;
+        if (!Targeting.Matches(job.EffectiveTarget, site.Node)) return Duplication.None;
         if (!line.IsLocal || job.Target.Nodes is null) return Duplication.Certain;
         return source.Contains(":/", StringComparison.Ordinal) ? Duplication.None : Duplication.UnknownMachine;
     }

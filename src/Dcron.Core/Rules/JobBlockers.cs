@@ -16,8 +16,8 @@ public sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId,
     {
         if (job.Pause is not null || job.Fault is not null) return null;
         if (job.Problem is not null) return job.Problem;
-        if (availability.ProblemOf(job) is { } problem) return problem with { Cause = StoredReason.Display(problem.Cause) };
-        var lost = LostParents.Of(job.Definition, exists);
-        return LostParents.Stop(job.Definition, lost) ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}") : null;
+        if (availability.FindProblem(job) is { } problem) return problem with { Cause = StoredReason.Display(problem.Cause) };
+        var lost = MissingParentRules.Find(job.Definition, exists);
+        return MissingParentRules.PreventRun(job.Definition, lost) ? new(MissReason.UpstreamMissing, $"upstream job not found: {string.Join(", ", lost)}") : null;
     }
 }

@@ -7,7 +7,7 @@ namespace Dcron.Core.Rules;
 
 public static partial class JobDecisions
 {
-    private const string Recalendared = "a calendar of the job was changed";
+    private const string CalendarChangedReason = "a calendar of the job was changed";
 
     /// <summary>Handles a calendar change. If it affects the job, it is treated like a schedule edit. Otherwise the decision is empty.</summary>
     /// <param name="state">The job, bound to the old calendars.</param>
@@ -15,10 +15,10 @@ public static partial class JobDecisions
     public static Decision CalendarsChanged(JobState state, PlanningContext context)
     {
         var decision = new Decision(state, context);
-        var bound = state.Bind(context.Calendars);
+        var bound = state.BindCalendars(context.Calendars);
         if (state.Deleted || ReferenceEquals(bound, state)) return decision;
         // A changed description does not affect any execution.
-        if (SaysTheSame(state.Definition.Applied, bound.Definition.Applied)) decision.Bind(context.Calendars);
+        if (AreEqualIgnoringDescription(state.Definition.AppliedCalendars, bound.Definition.AppliedCalendars)) decision.Bind(context.Calendars);
         else ChangeCalendars(decision);
         Planning.Plan(decision);
         return decision;
@@ -27,19 +27,19 @@ public static partial class JobDecisions
     // The old calendars apply up to now. Due times held by a pause are settled on resume, with the calendars in effect then.
     private static void ChangeCalendars(Decision decision)
     {
-        if (decision.Job.Pause is null) SettleOldSchedule(decision, Recalendared + " before it could start");
+        if (decision.Job.Pause is null) SettleOldSchedule(decision, CalendarChangedReason + " before it could start");
         decision.Emit(new JobEvent.CalendarsChanged(decision.Job.Name, decision.Now));
         decision.Bind(decision.Context.Calendars);
         var job = decision.Job;
-        Revoke(decision, o => o.IsScheduled && (o.Due > job.Cursor || Results.IsExcludedDoubt(job, o)), Recalendared);
+        Revoke(decision, o => o.IsScheduled && (o.Due > job.Cursor || Results.IsLostAndExcluded(job, o)), CalendarChangedReason);
     }
 
-    private static bool SaysTheSame(ImmutableArray<CalendarDefinition> before, ImmutableArray<CalendarDefinition> after) =>
+    private static bool AreEqualIgnoringDescription(ImmutableArray<CalendarDefinition> before, ImmutableArray<CalendarDefinition> after) =>
         before.Select(c => c with { Description = "" }).SequenceEqual(after.Select(c => c with { Description = "" }));
 
-    private static string? UnknownCalendars(JobDefinition definition, CalendarCatalogue known)
+    private static string? DescribeMissingCalendars(JobDefinition definition, CalendarCatalogue known)
     {
-        var missing = known.Missing(definition).ToList();
+        var missing = known.FindMissing(definition).ToList();
         if (missing.Count == 0) return null;
         var names = string.Join(", ", missing.Select(name => $"'{name}'"));
         return missing.Count == 1

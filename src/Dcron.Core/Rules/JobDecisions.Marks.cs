@@ -9,16 +9,16 @@ public static partial class JobDecisions
     private static Decision MarkSucceeded(Decision decision, JobCommand.MarkSucceeded mark)
     {
         var (job, id) = (decision.Job, mark.InPlaceOf with { Suffix = mark.Suffix });
-        if (job.Last.Any(last => last.Execution == id)) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if ((WhyNotInPlaceOf(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark)) is { } reason)
-            return decision.Answer(new JobReply.Refused(reason));
+        if (job.Last.Any(last => last.Execution == id)) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if ((WhyNotReplaceable(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark)) is { } reason)
+            return decision.WithReply(new JobReply.Refused(reason));
 
         decision.Emit(new JobEvent.MarkedSucceeded(job.Name, decision.Now, id, mark.InPlaceOf.Suffix ?? "", mark.By, StoredReason.Mark(mark.By, mark.Reason))
         {
             BackfillId = mark.BackfillId,
-            Followers = decision.Context.FollowersOf(job.Name),
+            Dependents = decision.Context.DependentsOf(job.Name),
         });
-        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     private static string? WhyOutdated(JobState job, JobCommand.MarkSucceeded mark)

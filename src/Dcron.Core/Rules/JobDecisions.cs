@@ -10,21 +10,21 @@ public static partial class JobDecisions
     public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
     {
         var decision = new Decision(state, context);
-        if (command is JobCommand.Put { Saved: { } saved } back) return SavedJobs.Restore(decision, saved.Bind(context.Calendars), back.CatchesUp);
-        if (command is JobCommand.Put put) return Put(decision, put with { Definition = put.Definition.Bind(context.Calendars) });
+        if (command is JobCommand.Put { Saved: { } saved } back) return SavedJobs.Restore(decision, saved.BindCalendars(context.Calendars), back.CatchesUp);
+        if (command is JobCommand.Put put) return Put(decision, put with { Definition = put.Definition.BindCalendars(context.Calendars) });
         if (command is JobCommand.Kill kill) return Kill(decision, kill);
-        if (state is null or { Deleted: true }) return decision.Answer(new JobReply.NotFound(command.Job));
+        if (state is null or { Deleted: true }) return decision.WithReply(new JobReply.NotFound(command.Job));
         return command switch
         {
-            JobCommand.Delete { Expected: { } expected } when expected != JobVersion.Of(state) => decision.Answer(new JobReply.Changed(command.Job, JobVersion.Of(state))),
+            JobCommand.Delete { Expected: { } expected } when expected != JobVersion.FromState(state) => decision.WithReply(new JobReply.Changed(command.Job, JobVersion.FromState(state))),
             JobCommand.Delete => Delete(decision),
             JobCommand.Pause x => Pauses.Pause(decision, x),
             JobCommand.Resume x => Pauses.Resume(decision, x.SkipsMissed),
-            JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.WholeSecond(context.Now)),
+            JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.TruncateToSecond(context.Now)),
             JobCommand.MarkSucceeded x => MarkSucceeded(decision, x),
             JobCommand.Backfill x => Backfills.Begin(decision, x),
             JobCommand.CancelBackfill => Backfills.Cancel(decision),
-            JobCommand.RestartTally => RestartTally(decision),
+            JobCommand.ResetCounters => ResetCounters(decision),
             JobCommand.ResetClock => ClockResets.Reset(decision),
             _ => throw new InvalidOperationException($"Unknown command {command.GetType().Name}."),
         };
@@ -36,7 +36,7 @@ public static partial class JobDecisions
     {
         var decision = new Decision(state, context);
         if (state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false } || state.Pause is not null || state.Deleted) return decision;
-        var id = ExecutionId.Scheduled(state.Name, JobState.WholeSecond(context.Now));
+        var id = ExecutionId.Scheduled(state.Name, JobState.TruncateToSecond(context.Now));
         if (state.Find(id) is not null) return decision;
         if (OverlapRules.WhySkipped(state) is not null)
         {
@@ -44,8 +44,8 @@ public static partial class JobDecisions
             return decision;
         }
 
-        if (!context.Slots.IsLimited(state.Definition) && OverlapRules.Choose(state, context, id, forced: false) is { Count: > 0 } nodes)
-            return decision.Emit(Planning.Planned(state, context.Now, id, Trigger.Schedule, nodes, context.Now));
+        if (!context.Slots.IsLimited(state.Definition) && OverlapRules.ChooseNodes(state, context, id, forced: false) is { Count: > 0 } nodes)
+            return decision.Emit(Planning.CreatePlannedEvent(state, context.Now, id, Trigger.Schedule, nodes, context.Now));
 
         // The target node may start slightly later than the scheduler, so the execution waits as if its node had been lost.
         PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now);
@@ -54,12 +54,12 @@ public static partial class JobDecisions
 
     private static Decision Put(Decision decision, JobCommand.Put put)
     {
-        var (definition, present) = (put.Definition, JobVersion.Of(decision.State));
-        var isThere = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
-        if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isThere))
-            return decision.Answer(new JobReply.Changed(put.Job, present));
-        if (decision.State?.Definition.Equals(definition) != true && UnknownCalendars(definition, decision.Context.Calendars) is { } unknown)
-            return decision.Answer(new JobReply.Refused(unknown));
+        var (definition, present) = (put.Definition, JobVersion.FromState(decision.State));
+        var isUnchanged = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
+        if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isUnchanged))
+            return decision.WithReply(new JobReply.Changed(put.Job, present));
+        if (decision.State?.Definition.Equals(definition) != true && DescribeMissingCalendars(definition, decision.Context.Calendars) is { } unknown)
+            return decision.WithReply(new JobReply.Refused(unknown));
         if (decision.State is null or { Deleted: true })
         {
             var revision = Math.Max(decision.State?.Revision ?? 0, put.Restores?.Definitions[0].Revision ?? 0) + 1;
@@ -69,31 +69,31 @@ public static partial class JobDecisions
                 Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
                 Record = put.Restores?.Record,
             });
-            Pauses.Begin(decision, put.Paused);
-            Pauses.Follow(decision);
+            Pauses.ApplyRequestedPause(decision, put.Paused);
+            Pauses.ApplyPauseRules(decision);
             Planning.Plan(decision);
-            return decision.Answer(new JobReply.Accepted(JobChange.Created, revision, []));
+            return decision.WithReply(new JobReply.Accepted(JobChange.Created, revision, []));
         }
 
         var job = decision.Job;
         if (job.Definition.Equals(definition))
         {
-            Pauses.Begin(decision, put.Paused);
-            return decision.Answer(new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, []));
+            Pauses.ApplyRequestedPause(decision, put.Paused);
+            return decision.WithReply(new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, []));
         }
 
-        var launchesLike = job.Definition.LaunchesLike(definition);
+        var launchesLike = job.Definition.HasSameLaunches(definition);
         // New labels may subject the job to another blackout.
-        var relabelled = launchesLike && !job.Definition.Applied.SequenceEqual(definition.Applied);
+        var relabelled = launchesLike && !job.Definition.AppliedCalendars.SequenceEqual(definition.AppliedCalendars);
         if (relabelled) ChangeCalendars(decision);
         if (!launchesLike) SettleOldSchedule(decision, "the job was edited before it could start");
         if (!job.Definition.Schedule.Equals(definition.Schedule)) Joins.SkipAll(decision, "the job was edited while it waited for its parents");
         decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
         if (!launchesLike) Revoke(decision, _ => true, "the job was edited");
-        Pauses.Begin(decision, put.Paused);
-        Pauses.Follow(decision);
+        Pauses.ApplyRequestedPause(decision, put.Paused);
+        Pauses.ApplyPauseRules(decision);
         Planning.Plan(decision);
-        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
     }
 
     // Due times up to now belong to the old definition. Plan them with it if possible, and skip the rest with the reason.
@@ -105,7 +105,7 @@ public static partial class JobDecisions
 
     private static void SkipUnplanned(Decision decision, string reason)
     {
-        var (job, through) = (decision.Job, JobState.WholeSecond(decision.Now));
+        var (job, through) = (decision.Job, JobState.TruncateToSecond(decision.Now));
         // The due times of a faulty schedule are unknown, so skip the whole range.
         if (decision.Context.Fault is { } fault)
             decision.Emit(new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, Instants.Later(through, job.Cursor), $"quarantined: {fault}"));
@@ -113,18 +113,18 @@ public static partial class JobDecisions
             Planning.SkipThrough(decision, through, job.Pause is null ? reason : "the job was paused", unintended: false);
     }
 
-    private static Decision RestartTally(Decision decision)
+    private static Decision ResetCounters(Decision decision)
     {
         var job = decision.Job;
-        if (job.Counters == Counters.None) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        return decision.Emit(new JobEvent.TallyRestarted(job.Name, decision.Now)).Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        if (job.Counters == Counters.None) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        return decision.Emit(new JobEvent.CountersReset(job.Name, decision.Now)).WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     private static Decision Delete(Decision decision)
     {
         var revision = decision.Job.Revision;
         Remove(decision);
-        return decision.Answer(new JobReply.Accepted(JobChange.Deleted, revision, []));
+        return decision.WithReply(new JobReply.Accepted(JobChange.Deleted, revision, []));
     }
 
     /// <summary>Deletes the job and revokes its armed attempts. Running attempts continue.</summary>
@@ -152,6 +152,6 @@ public static partial class JobDecisions
 
         if (armed.Count > 0) decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
         // No executor holds these attempts, so they need no confirmation.
-        foreach (var id in unplaced) Results.Disarmed(decision, id);
+        foreach (var id in unplaced) Results.HandleDisarmed(decision, id);
     }
 }

@@ -11,133 +11,133 @@ namespace Dcron.Core.Rules;
 public static class Joins
 {
     /// <summary>Applies a parent's results. Duplicates, and results from a job that is not a parent, are ignored.</summary>
-    public static void Hear(Decision decision, JobId parent, long epoch, ImmutableArray<UndeliveredEnd> ends)
+    public static void ApplyParentResults(Decision decision, JobId parent, long epoch, ImmutableArray<UndeliveredEnd> ends)
     {
         foreach (var end in ends)
         {
             if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
             // Ignore executions that ended, or should have started, before this job was created.
-            if (end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt) || job.FollowerInbox.HasHeard(parent, epoch, end.Number)) continue;
+            if (end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt) || job.DependentInbox.HasReceived(parent, epoch, end.Number)) continue;
             var id = new ExecutionId(parent, end.Due, end.Suffix);
             var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
-            Hear(decision, ended with { Cause = end.Cause, Again = end.Again, Inputs = end.Inputs });
+            ApplyParentResult(decision, ended with { Cause = end.Cause, Again = end.Again, Inputs = end.Inputs });
         }
     }
 
-    /// <summary>Records that a parent will never deliver a result for a due time. See <see cref="Inquiry"/>.</summary>
-    public static void HearNothing(Decision decision, JobId parent, DateTimeOffset due, string suffix, Cause cause)
+    /// <summary>Records that a parent will never deliver a result for a due time. See <see cref="UpstreamProbe"/>.</summary>
+    public static void ApplyMissingParentResult(Decision decision, JobId parent, DateTimeOffset due, string suffix, Cause cause)
     {
         if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
         // The parent's result may have arrived in the meantime.
-        if (job.FollowerInbox.Find(due, suffix) is not { Settled: false } join || !Missing(job, join).Contains(parent)) return;
-        Hear(decision, new JobEvent.ParentEnded(job.Name, decision.Now, new ExecutionId(parent, due, suffix), Outcome.Skipped, Epoch: 0, Number: 0) { Cause = cause });
+        if (job.DependentInbox.Find(due, suffix) is not { Settled: false } join || !GetMissingParents(job, join).Contains(parent)) return;
+        ApplyParentResult(decision, new JobEvent.ParentEnded(job.Name, decision.Now, new ExecutionId(parent, due, suffix), Outcome.Skipped, Epoch: 0, Number: 0) { Cause = cause });
     }
 
     /// <summary>Records that a dependent job has acknowledged this job's results through <paramref name="number"/>.</summary>
-    public static Decision Told(JobState job, PlanningContext context, JobId follower, long number) =>
-        new Decision(job, context).Emit(new JobEvent.FollowerTold(job.Name, context.Now, follower, number));
+    public static Decision RecordDelivery(JobState job, PlanningContext context, JobId dependent, long number) =>
+        new Decision(job, context).Emit(new JobEvent.DependentNotified(job.Name, context.Now, dependent, number));
 
     /// <summary>Starts the joins that are ready.</summary>
     /// <param name="cause">Why a join may be late, for the skip reason.</param>
     internal static void Plan(Decision decision, string cause)
     {
-        if (decision.Job.Pause is not null || decision.Job.FollowerInbox.Joins.IsEmpty) return;
-        SettleReady(decision, decision.Job.Definition.Misfire, cause, heardBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
-        foreach (var join in Ready(decision.Job, decision.Now)) Start(decision, join);
+        if (decision.Job.Pause is not null || decision.Job.DependentInbox.Joins.IsEmpty) return;
+        SettleReady(decision, decision.Job.Definition.Misfire, cause, readyBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
+        foreach (var join in GetReadyJoins(decision.Job, decision.Now)) Start(decision, join);
     }
 
     /// <summary>Joins that became ready during a pause are misfires, so the misfire policy decides which still run.</summary>
     internal static void SettlePause(Decision decision, MisfirePolicy misfire, string cause) =>
-        SettleReady(decision, misfire, cause, heardBefore: DateTimeOffset.MaxValue, expected: true);
+        SettleReady(decision, misfire, cause, readyBefore: DateTimeOffset.MaxValue, expected: true);
 
     /// <summary>Skips all waiting joins, because the job or its parents have changed.</summary>
     internal static void SkipAll(Decision decision, string reason)
     {
-        foreach (var join in decision.Job.FollowerInbox.Joins.Where(j => !j.Settled)) Skip(decision, join, reason, expected: true);
+        foreach (var join in decision.Job.DependentInbox.Joins.Where(j => !j.Settled)) Skip(decision, join, reason, expected: true);
     }
 
     /// <summary>Whether a join is ready but could not be started yet.</summary>
-    internal static bool Waits(JobState job) => job.Pause is null && !job.FollowerInbox.Joins.IsEmpty && Ready(job, DateTimeOffset.MaxValue).Any();
+    internal static bool HasReadyJoin(JobState job) => job.Pause is null && !job.DependentInbox.Joins.IsEmpty && GetReadyJoins(job, DateTimeOffset.MaxValue).Any();
 
     /// <summary>Whether any due time is waiting for unfinished parents.</summary>
     public static bool WaitsForParents(JobState job)
     {
-        foreach (var join in job.FollowerInbox.Joins)
+        foreach (var join in job.DependentInbox.Joins)
             if (IsAwaiting(job, join)) return true;
         return false;
     }
 
     /// <summary>Each parent that a join is still waiting for, with that join.</summary>
-    public static IEnumerable<(JobId Parent, Join Join)> Awaited(JobState job) =>
-        job.FollowerInbox.Joins.Where(join => IsAwaiting(job, join)).SelectMany(join => Missing(job, join).Select(parent => (parent, join)));
+    public static IEnumerable<(JobId Parent, Join Join)> GetAwaitedParents(JobState job) =>
+        job.DependentInbox.Joins.Where(join => IsAwaiting(job, join)).SelectMany(join => GetMissingParents(job, join).Select(parent => (parent, join)));
 
     private static bool IsAwaiting(JobState job, Join join) =>
         !join.Settled && join.Ends.Length < job.Parents.Length && !IsReady((AfterSchedule)job.Definition.Schedule, join);
 
-    public static ImmutableArray<JobId> Missing(JobState job, Join join) => [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
+    public static ImmutableArray<JobId> GetMissingParents(JobState job, Join join) => [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
 
-    private static void Hear(Decision decision, JobEvent.ParentEnded end)
+    private static void ApplyParentResult(Decision decision, JobEvent.ParentEnded end)
     {
-        var (due, suffix, inbox) = (end.Parent.Due, end.Parent.Suffix, decision.Job.FollowerInbox);
+        var (due, suffix, inbox) = (end.Parent.Due, end.Parent.Suffix, decision.Job.DependentInbox);
         if (inbox.FindMissed(due, suffix) is { } missed)
         {
             // Only a requested rerun revives a missed due time. A parent that is merely late does not.
-            var told = missed.With(new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause }, decision.Now);
-            var revives = end.Again && Impossible((AfterSchedule)decision.Job.Definition.Schedule, told) is null;
-            if (revives) MakeRoom(decision, due, suffix);
+            var updated = missed.WithResult(new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause }, decision.Now);
+            var revives = end.Again && FindDisqualifyingResult((AfterSchedule)decision.Job.Definition.Schedule, updated) is null;
+            if (revives) EvictOldestJoinIfFull(decision, due, suffix);
             decision.Emit(end with { Revives = revives });
             return;
         }
 
         var late = !end.Again && inbox.IsTooLate(due, suffix);
-        if (!late && !end.Again) MakeRoom(decision, due, suffix);
+        if (!late && !end.Again) EvictOldestJoinIfFull(decision, due, suffix);
         decision.Emit(end);
         if (late) SkipLate(decision, end.Parent);
-        else if (decision.Job.FollowerInbox.Find(due, suffix) is { Settled: false } join) Judge(decision, join, end.Parent);
+        else if (decision.Job.DependentInbox.Find(due, suffix) is { Settled: false } join) SkipIfUnsatisfiable(decision, join, end.Parent);
     }
 
     // Dependent jobs are not notified, because this job may already have run for this due time.
     private static void SkipLate(Decision decision, ExecutionId parent)
     {
         var reason = $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
-        var cause = Cause.Skipped(decision.Job.Name, reason) with { Ran = true, Expected = true };
+        var cause = Cause.FromSkip(decision.Job.Name, reason) with { Ran = true, Expected = true };
         decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason) { Cause = cause });
     }
 
     // Evicts the oldest join for a new one, and records that as a skip.
-    private static void MakeRoom(Decision decision, DateTimeOffset due, string suffix)
+    private static void EvictOldestJoinIfFull(Decision decision, DateTimeOffset due, string suffix)
     {
         var job = decision.Job;
-        if (job.FollowerInbox.Joins.Length < DependencyInbox.MaxJoins || job.FollowerInbox.Find(due, suffix) is not null
-            || job.FollowerInbox.Joins[0] is not { Settled: false } oldest) return;
-        var why = job.Pause is null ? $"{Names(Missing(job, oldest))} had not ended" : "the job was paused";
+        if (job.DependentInbox.Joins.Length < DependencyInbox.MaxJoins || job.DependentInbox.Find(due, suffix) is not null
+            || job.DependentInbox.Joins[0] is not { Settled: false } oldest) return;
+        var why = job.Pause is null ? $"{FormatJobNames(GetMissingParents(job, oldest))} had not ended" : "the job was paused";
         Skip(decision, oldest, $"after: {why}, and {DependencyInbox.MaxJoins} later due times wait");
     }
 
-    private static void Judge(Decision decision, Join join, ExecutionId latest)
+    private static void SkipIfUnsatisfiable(Decision decision, Join join, ExecutionId latest)
     {
         var job = decision.Job;
         if (job.Definition.StartsAt > join.Due || job.Definition.ExpiresAt <= join.Due)
             Skip(decision, join, $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt", expected: true);
-        else if (Impossible((AfterSchedule)job.Definition.Schedule, join) is { } end)
-            SkipAfter(decision, join, end);
+        else if (FindDisqualifyingResult((AfterSchedule)job.Definition.Schedule, join) is { } end)
+            SkipBecauseOfParent(decision, join, end);
     }
 
-    private static ParentEnd? Impossible(AfterSchedule after, Join join)
+    private static ParentEnd? FindDisqualifyingResult(AfterSchedule after, Join join)
     {
-        var others = join.Ends.Where(end => !Wants(after, end)).ToList();
+        var others = join.Ends.Where(end => !MeetsCondition(after, end)).ToList();
         return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
     }
 
     // A parent that did not run has neither succeeded nor failed. It counts as done if an upstream job ran, so a cleanup job runs however far the chain got, but not if the chain never started.
-    private static bool Wants(AfterSchedule after, ParentEnd end) => after.Wants(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
+    private static bool MeetsCondition(AfterSchedule after, ParentEnd end) => after.IsTriggeredBy(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
 
     // A parent killed before its due time ends early, but its dependent jobs must not start before that time.
-    private static IEnumerable<Join> Ready(JobState job, DateTimeOffset now) =>
-        job.Definition.Schedule is AfterSchedule after ? job.FollowerInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join)) : [];
+    private static IEnumerable<Join> GetReadyJoins(JobState job, DateTimeOffset now) =>
+        job.Definition.Schedule is AfterSchedule after ? job.DependentInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join)) : [];
 
     private static bool IsReady(AfterSchedule after, Join join) =>
-        join.Ends.Count(end => Wants(after, end)) >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
+        join.Ends.Count(end => MeetsCondition(after, end)) >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
 
     private static void Start(Decision decision, Join join)
     {
@@ -162,31 +162,31 @@ public static class Joins
             return;
         }
 
-        var inputs = InputInheritance.Declared(job.Definition, join.Inputs);
-        if (InputInheritance.WhyNot(job.Definition, inputs) is { } unusable)
+        var inputs = InputInheritance.SelectDeclared(job.Definition, join.Inputs);
+        if (InputInheritance.WhyNotInheritable(job.Definition, inputs) is { } unusable)
         {
             Skip(decision, join, $"after: the inputs of the upstream run are not usable: {unusable}");
             return;
         }
 
-        var nodes = OverlapRules.Choose(job, decision.Context, id, forced: false);
+        var nodes = OverlapRules.ChooseNodes(job, decision.Context, id, forced: false);
         // If the due time was skipped before, dependent jobs have been notified of the skip, so this run must replace it.
         var inPlaceOf = join.Again ? join.Suffix : null;
         if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
-            PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.Nowhere]));
+            PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.PlaceholderNode]));
         else if (nodes.Count > 0)
             decision.Emit(PlannedOn(nodes));
-        else if (decision.Now >= decision.Context.WithoutNodeSince(job.Definition.Demand, join.ReadyAt) + PendingPlacement.Grace(job, decision.Context))
-            Skip(decision, join, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
+        else if (decision.Now >= decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, join.ReadyAt) + PendingPlacement.GetNodeGrace(job, decision.Context))
+            Skip(decision, join, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes));
 
         JobEvent.ExecutionPlanned PlannedOn(IReadOnlyList<NodeInfo> chosen) =>
-            Planning.Planned(job, decision.Now, id, Trigger.After, chosen, decision.Now) with { InPlaceOf = inPlaceOf, Overrides = inputs };
+            Planning.CreatePlannedEvent(job, decision.Now, id, Trigger.After, chosen, decision.Now) with { InPlaceOf = inPlaceOf, Overrides = inputs };
     }
 
-    private static void SettleReady(Decision decision, MisfirePolicy misfire, string cause, DateTimeOffset heardBefore, bool expected)
+    private static void SettleReady(Decision decision, MisfirePolicy misfire, string cause, DateTimeOffset readyBefore, bool expected)
     {
         var job = decision.Job;
-        var late = Ready(job, decision.Now).Where(join => join.ReadyAt < heardBefore).ToList();
+        var late = GetReadyJoins(job, decision.Now).Where(join => join.ReadyAt < readyBefore).ToList();
         if (late.Count == 0) return;
         var within = late.Where(join => join.ReadyAt >= decision.Now - misfire.Window);
         HashSet<Join> runs = misfire.Policy switch
@@ -200,25 +200,25 @@ public static class Joins
     }
 
     // A parent did not meet the condition or did not run. Every downstream skip names the root cause.
-    private static void SkipAfter(Decision decision, Join join, ParentEnd end)
+    private static void SkipBecauseOfParent(Decision decision, Join join, ParentEnd end)
     {
         var job = decision.Job;
-        var cause = end.Outcome == Outcome.Skipped ? end.Cause ?? Cause.Skipped(end.Parent, "") : Cause.Of(end.Parent, end.Outcome);
+        var cause = end.Outcome == Outcome.Skipped ? end.Cause ?? Cause.FromSkip(end.Parent, "") : Cause.FromUpstreamOutcome(end.Parent, end.Outcome);
         var on = ((AfterSchedule)job.Definition.Schedule).On;
-        var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Of(on)}";
+        var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Format(on)}";
         Skip(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
     }
 
     private static void Skip(Decision decision, Join join, string reason, bool expected = false) =>
-        Skip(decision, join, reason, Cause.Skipped(decision.Job.Name, reason) with { Expected = expected });
+        Skip(decision, join, reason, Cause.FromSkip(decision.Job.Name, reason) with { Expected = expected });
 
     private static void Skip(Decision decision, Join join, string reason, Cause cause) =>
         decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, join.Due, join.Suffix, reason)
         {
             Cause = cause with { Ran = join.Ends.Any(end => end.Ran) },
-            Followers = decision.Context.FollowersOf(decision.Job.Name),
+            Dependents = decision.Context.DependentsOf(decision.Job.Name),
             Again = join.Again,
         });
 
-    private static string Names(ImmutableArray<JobId> jobs) => string.Join(", ", jobs.Select(j => $"'{j}'"));
+    private static string FormatJobNames(ImmutableArray<JobId> jobs) => string.Join(", ", jobs.Select(j => $"'{j}'"));
 }

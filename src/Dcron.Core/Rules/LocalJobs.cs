@@ -15,14 +15,14 @@ public static class LocalJobs
     public static void SkipOverdue(Decision decision, string cause)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+            Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
     }
 
     /// <summary>The saved state may be outdated, so an earlier process may have started any due time up to now.</summary>
     public static void SkipUnrecorded(Decision decision)
     {
         if (decision.State is { Pause: null, Deleted: false } job)
-            Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]), unintended: true);
+            Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), StoredReason.Unrecorded(job.Definition.Crontab!.Nodes[0]), unintended: true);
     }
 
     /// <summary>Marks an attempt that was open in an outdated saved state as lost.</summary>
@@ -35,15 +35,15 @@ public static class LocalJobs
     /// <summary>The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.</summary>
     public static void CatchUp(Decision decision, TimeSpan jump, string cause)
     {
-        if (jump > LongestCatchUp || decision.State is not { Pause: null, Deleted: false, Revoking: false } job || !HasFixedTimes(job.Definition.Schedule))
+        if (jump > LongestCatchUp || decision.State is not { Pause: null, Deleted: false, IsRevoking: false } job || !HasFixedTimes(job.Definition.Schedule))
             return;
-        if (DueTimes.Latest(job.Definition, job.Cursor, JobState.WholeSecond(decision.Now), 1) is not [var due] || job.IsTaken(due)) return;
-        Planning.SkipThrough(decision, Planning.Before(due), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+        if (DueTimes.LatestRunnable(job.Definition, job.Cursor, JobState.TruncateToSecond(decision.Now), 1) is not [var due] || job.IsPlanned(due)) return;
+        Planning.SkipThrough(decision, Planning.SecondBefore(due), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
         Planning.PlanOne(decision, due, Trigger.CatchUp);
     }
 
     /// <summary>Applies the pause of the job's mirror, or resumes the job if the mirror is not paused.</summary>
-    public static void Follow(Decision decision, Pause? pause)
+    public static void SyncPause(Decision decision, Pause? pause)
     {
         if (decision.State is not { Deleted: false } job) return;
         if (pause is null || pause.Until <= decision.Now) Pauses.Resume(decision);
@@ -51,10 +51,10 @@ public static class LocalJobs
     }
 
     /// <summary>Starts a manual run of the job's mirror under the same ID, or kills an execution. Repeating it changes nothing.</summary>
-    public static void Follow(Decision decision, OpenExecution wanted)
+    public static void SyncExecution(Decision decision, OpenExecution wanted)
     {
         var id = wanted.Id;
-        if (wanted.IsByHand && decision.State is { Deleted: false } job && job.Find(id) is null && !job.RecentRuns.Any(run => run.Execution == id))
+        if (wanted.IsManual && decision.State is { Deleted: false } job && job.Find(id) is null && !job.RecentRuns.Any(run => run.Execution == id))
         {
             JobDecisions.Run(decision, new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By }, id.Due);
             // The user already has the execution's ID, so a refusal must become its outcome.

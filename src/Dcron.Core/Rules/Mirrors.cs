@@ -20,7 +20,7 @@ public static class Mirrors
         {
             if (job.Deleted || HasEnded(job, run, nodeClock)) return;
             var first = reported.Attempts[0];
-            decision.Emit(new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [Planned(job, first)])
+            decision.Emit(new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [ToPlannedAttempt(job, first)])
             {
                 Forced = reported.Forced,
                 By = reported.By,
@@ -31,8 +31,8 @@ public static class Mirrors
         {
             var attemptId = new AttemptId(id, NodeOf(job), attempt.Id.Number);
             var known = decision.Job.Find(id)!.Attempts.FirstOrDefault(one => one.Id == attemptId);
-            if (known is null) decision.Emit(new JobEvent.AttemptPlanned(id.Job, attempt.PlannedAt ?? attempt.StartAt, id, Planned(job, attempt)));
-            if (attempt.Result is { } result && known?.IsOver != true)
+            if (known is null) decision.Emit(new JobEvent.AttemptPlanned(id.Job, attempt.PlannedAt ?? attempt.StartAt, id, ToPlannedAttempt(job, attempt)));
+            if (attempt.Result is { } result && known?.IsFinished != true)
                 decision.Emit(new JobEvent.AttemptFinished(id.Job, result.FinishedAt, attemptId, result));
         }
 
@@ -42,9 +42,9 @@ public static class Mirrors
     public static void Record(Decision decision, SkipRecord skip) => Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
 
     /// <summary>Creates skips for due times missing from the reported results. Later results would otherwise move the cursor past them silently.</summary>
-    public static IEnumerable<SkipRecord> Gaps(JobState job, IEnumerable<SkipRecord> skips, IEnumerable<LocalRun> runs)
+    public static IEnumerable<SkipRecord> FindGaps(JobState job, IEnumerable<SkipRecord> skips, IEnumerable<LocalRun> runs)
     {
-        var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.Before(open.Due), Through: open.Due))
+        var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.SecondBefore(open.Due), Through: open.Due))
             .Concat(skips.Select(skip => (skip.After, skip.Through)));
         var (cursor, schedule) = (job.Cursor, job.Definition.Schedule);
         foreach (var (after, through) in reported.OrderBy(span => span.After))
@@ -61,7 +61,7 @@ public static class Mirrors
         foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
         {
             var lost = new AttemptResult(Outcome.Lost, null, $"node {NodeOf(decision.Job)} has reported no result", null, at);
-            foreach (var attempt in open.Attempts.Where(one => !one.IsOver)) decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
+            foreach (var attempt in open.Attempts.Where(one => !one.IsFinished)) decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
             decision.Emit(new JobEvent.ExecutionEnded(open.Id.Job, at, open.Id, lost.Outcome, lost.Reason));
         }
     }
@@ -69,14 +69,14 @@ public static class Mirrors
     /// <summary>Skips old due times that are missing from a complete report.</summary>
     public static void SettleUnreported(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
     {
-        var through = JobState.WholeSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
+        var through = JobState.TruncateToSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
         if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through)) return;
         var reason = isPausedOnNode ? $"the job was paused on node {NodeOf(job)}" : StoredReason.Unrecorded(NodeOf(job));
         Skip(decision, job.Cursor, through, reason, decision.Now);
     }
 
     /// <summary>Whether a manual run should still be sent to the node. It must not start when the node returns days later.</summary>
-    public static bool IsRequested(OpenExecution open, DateTimeOffset now) => open.IsByHand && !Misfires.IsMisfire(open.Due, now);
+    public static bool IsRequested(OpenExecution open, DateTimeOffset now) => open.IsManual && !Misfires.IsMisfire(open.Due, now);
 
     private static void Skip(Decision decision, DateTimeOffset after, DateTimeOffset through, string reason, DateTimeOffset at)
     {
@@ -92,7 +92,7 @@ public static class Mirrors
         job.Last.Any(last => last.Execution == run.Execution.Id)
         || (job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold);
 
-    private static PlannedAttempt Planned(JobState job, OpenAttempt attempt) => new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
+    private static PlannedAttempt ToPlannedAttempt(JobState job, OpenAttempt attempt) => new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
 
     private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
 }

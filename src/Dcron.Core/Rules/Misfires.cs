@@ -11,20 +11,20 @@ public static class Misfires
     /// <summary>Settles all misfires, so that the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. Returns false if it must wait for a node.</summary>
     internal static bool Settle(Decision decision, string cause) =>
         SettleThrough(
-            decision, LastMisfire(decision.Now), cause, unintended: true, due => IsMisfire(decision.Job.Definition.StartOf(due), decision.Now));
+            decision, LastMisfire(decision.Now), cause, unintended: true, due => IsMisfire(decision.Job.Definition.GetPlannedStart(due), decision.Now));
 
     /// <summary>Settles the due times of a pause. A pause is intentional, so the misfire policy applies to all of them, even those only slightly late.</summary>
     internal static bool SettlePause(Decision decision, string cause)
     {
         Rollbacks.Settle(decision);
-        return SettleThrough(decision, JobState.WholeSecond(decision.Now), cause, unintended: false, _ => true);
+        return SettleThrough(decision, JobState.TruncateToSecond(decision.Now), cause, unintended: false, _ => true);
     }
 
     /// <summary>Skips every due time of a pause that has just ended.</summary>
     internal static void SkipPause(Decision decision, string reason)
     {
-        if (!decision.Job.Revoking) Rollbacks.Settle(decision);
-        Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), reason, unintended: false);
+        if (!decision.Job.IsRevoking) Rollbacks.Settle(decision);
+        Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), reason, unintended: false);
     }
 
     private static bool SettleThrough(
@@ -32,10 +32,10 @@ public static class Misfires
     {
         var job = decision.Job;
         var reason = Reason(job.Definition.Misfire, cause);
-        var misfires = ToRun(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
-        foreach (var due in misfires.Concat(StillInTime(job, last, isMisfire)).Order().Where(d => !job.IsTaken(d)))
+        var misfires = GetCatchUpDueTimes(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
+        foreach (var due in misfires.Concat(GetDueTimesWithinJitter(job, last, isMisfire)).Order().Where(d => !job.IsPlanned(d)))
         {
-            Planning.SkipThrough(decision, Planning.Before(due), reason, unintended);
+            Planning.SkipThrough(decision, Planning.SecondBefore(due), reason, unintended);
             if (!Planning.PlanOne(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule)) return false;
         }
 
@@ -45,36 +45,36 @@ public static class Misfires
 
     /// <summary>Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.</summary>
     /// <param name="isMisfire">Selects the due times that count, or null for all. Due times excluded by a calendar never count.</param>
-    public static IReadOnlyList<DateTimeOffset> ToRun(JobDefinition job, DateTimeOffset after, DateTimeOffset last, DateTimeOffset now, Func<DateTimeOffset, bool>? isMisfire = null)
+    public static IReadOnlyList<DateTimeOffset> GetCatchUpDueTimes(JobDefinition job, DateTimeOffset after, DateTimeOffset last, DateTimeOffset now, Func<DateTimeOffset, bool>? isMisfire = null)
     {
         var windowStart = now - job.Misfire.Window;
         var from = windowStart > after ? windowStart.AddTicks(-1) : after;
         return job.Misfire.Policy switch
         {
             CatchUp.Skip => [],
-            CatchUp.Latest => DueTimes.Latest(job, from, last, 1, isMisfire),
-            CatchUp.All => DueTimes.Latest(job, from, last, MisfirePolicy.MaxCatchUp, isMisfire),
+            CatchUp.Latest => DueTimes.LatestRunnable(job, from, last, 1, isMisfire),
+            CatchUp.All => DueTimes.LatestRunnable(job, from, last, MisfirePolicy.MaxCatchUp, isMisfire),
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
     }
 
     // Past due times that are not misfires yet, because jitter delays their start.
-    private static IEnumerable<DateTimeOffset> StillInTime(JobState job, DateTimeOffset last, Func<DateTimeOffset, bool> isMisfire)
+    private static IEnumerable<DateTimeOffset> GetDueTimesWithinJitter(JobState job, DateTimeOffset last, Func<DateTimeOffset, bool> isMisfire)
     {
         if (job.Definition.Jitter == TimeSpan.Zero) return [];
         var after = last - job.Definition.Jitter;
-        return DueTimes.Running(job.Definition, Instants.Later(after, job.Cursor), last).Where(due => !isMisfire(due));
+        return DueTimes.RunnableBetween(job.Definition, Instants.Later(after, job.Cursor), last).Where(due => !isMisfire(due));
     }
 
     /// <summary>The latest time at which a delayed due time may still start on its own. After that, it is settled together with the other misfires.</summary>
     public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
     {
-        var start = job.StartOf(due);
+        var start = job.GetPlannedStart(due);
         var inWindow = start + job.Misfire.Window;
         var latest = job.Misfire.Policy switch
         {
             CatchUp.Skip => start,
-            CatchUp.Latest => DueTimes.FirstRunning(job, due, inWindow) is { } next ? job.StartOf(next) : inWindow,
+            CatchUp.Latest => DueTimes.FirstRunnable(job, due, inWindow) is { } next ? job.GetPlannedStart(next) : inWindow,
             CatchUp.All => inWindow,
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
@@ -89,17 +89,17 @@ public static class Misfires
     internal static string Reason(MisfirePolicy policy, string cause) =>
         policy.Policy == CatchUp.Skip
             ? $"misfire: {cause}; the policy is skip"
-            : $"misfire: {cause}; the policy is {Word(policy.Policy)} within {DurationText.Format(policy.Window)}";
+            : $"misfire: {cause}; the policy is {FormatPolicy(policy.Policy)} within {DurationText.Format(policy.Window)}";
 
     // The last whole second that counts as a misfire.
     private static DateTimeOffset LastMisfire(DateTimeOffset now)
     {
         var limit = now - MisfirePolicy.Threshold;
-        var second = JobState.WholeSecond(limit);
-        return second == limit ? Planning.Before(second) : second;
+        var second = JobState.TruncateToSecond(limit);
+        return second == limit ? Planning.SecondBefore(second) : second;
     }
 
-    private static string Word(CatchUp policy) => policy switch
+    private static string FormatPolicy(CatchUp policy) => policy switch
     {
         CatchUp.Skip => "skip",
         CatchUp.Latest => "latest",

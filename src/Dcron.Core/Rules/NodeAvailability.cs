@@ -12,26 +12,26 @@ public sealed class NodeAvailability(IReadOnlyCollection<NodeView> nodes, DateTi
     private ILookup<string, NodeView> ByName => field ??= nodes.ToLookup(node => node.Name);
 
     /// <summary>Why no node can run the job, or why its runs are <see cref="Unreported"/>. Null if neither applies.</summary>
-    public JobProblem? ProblemOf(JobView job)
+    public JobProblem? FindProblem(JobView job)
     {
         if (nodes.Count == 0) return null;
-        var target = job.Definition.Demand;
-        if (target.Among is null) return Of(MissReason.NoNode, WhyNobody(target));
+        var target = job.Definition.EffectiveTarget;
+        if (target.AllowedNodes is null) return ToProblem(MissReason.NoNode, WhyNoNode(target));
 
-        var holders = target.Among.SelectMany(name => ByName[name]).ToList();
-        var why = JobWarnings.WhyNobody(target, holders);
-        if (!job.Definition.IsLocal) return Of(MissReason.NoNode, why);
-        if (holders.Exists(node => node.Drain is not null)) return Of(MissReason.Drained, why);
+        var holders = target.AllowedNodes.SelectMany(name => ByName[name]).ToList();
+        var why = JobWarnings.WhyNoNode(target, holders);
+        if (!job.Definition.IsLocal) return ToProblem(MissReason.NoNode, why);
+        if (holders.Exists(node => node.Drain is not null)) return ToProblem(MissReason.Drained, why);
         var absence = why is null ? null : $"{Unreported.Reason(job.Definition)}: the node is not connected";
-        return Of(MissReason.Unreported, Unreported.WhyOverdue(job, now) ?? absence);
+        return ToProblem(MissReason.Unreported, Unreported.WhyOverdue(job, now) ?? absence);
     }
 
-    private static JobProblem? Of(MissReason reason, string? cause) => cause is null ? null : new(reason, cause);
+    private static JobProblem? ToProblem(MissReason reason, string? cause) => cause is null ? null : new(reason, cause);
 
-    private string? WhyNobody(Target target)
+    private string? WhyNoNode(Target target)
     {
         var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
-        if (!byTags.TryGetValue(tags, out var why)) byTags[tags] = why = JobWarnings.WhyNobody(target, nodes);
+        if (!byTags.TryGetValue(tags, out var why)) byTags[tags] = why = JobWarnings.WhyNoNode(target, nodes);
         return why;
     }
 }

@@ -18,8 +18,8 @@ public static class OneOffs
     /// <summary>Whether the scheduler is past the job's only due time, and neither that nor a manual run after it has an execution.</summary>
     public static bool IsMissed(JobView job) =>
         job.Definition.Schedule is OnceSchedule once && job.Cursor >= once.At
-        && !job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)).Any(run => StandsFor(run, once.At));
+        && !job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)).Any(run => CoversDueTime(run, once.At));
 
     // A later run without a suffix belongs to the schedule that the job had before.
-    private static bool StandsFor(ExecutionId run, DateTimeOffset due) => run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
+    private static bool CoversDueTime(ExecutionId run, DateTimeOffset due) => run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
 }

@@ -15,22 +15,22 @@ public static class OverlapRules
 
     /// <summary>Whether the executor enforces this job's overlap policy. It cannot if a retry goes to another node.</summary>
     /// <remarks>The failure guard also rules it out: an executor would start the next execution right after the failure that pauses the job.</remarks>
-    public static bool AtExecutor(JobDefinition job) =>
+    public static bool IsEnforcedByExecutor(JobDefinition job) =>
         job is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 } and not { Retry: { OtherNode: true, Attempts: > 1 } };
 
     /// <summary>The overlap policy that the executor applies to an execution's attempts.</summary>
     public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
-        AtExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
+        IsEnforcedByExecutor(job) && !open.Forced ? job.Overlap : OverlapPolicy.Allow;
 
     /// <summary>Whether the next execution cannot be planned ahead, because only at its due time is it known whether it may run.</summary>
-    internal static bool DecidedWhenDue(JobState job, PlanningContext context)
+    internal static bool IsDecidedWhenDue(JobState job, PlanningContext context)
     {
         // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
         if (job.Definition.Cooldown > TimeSpan.Zero) return true;
         // An armed attempt starts by its node's clock, even if the job should have been paused meanwhile.
         if (job.Definition.PauseAfterFailures > 0) return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return false;
-        return Line(job, context) is null || IsFull(job);
+        return FindQueueNode(job, context) is null || IsFull(job);
     }
 
     /// <summary>Why the overlap policy skips a due time that has arrived, or null if it does not.</summary>
@@ -60,53 +60,53 @@ public static class OverlapRules
     };
 
     /// <summary>Chooses up to the target's number of nodes for a new execution. Null if it must wait for an earlier execution.</summary>
-    internal static IReadOnlyList<NodeInfo>? Choose(JobState job, PlanningContext context, ExecutionId id, bool forced)
+    internal static IReadOnlyList<NodeInfo>? ChooseNodes(JobState job, PlanningContext context, ExecutionId id, bool forced)
     {
-        if (!forced && FailureGuard.Awaited(job, waiting: null) is not null) return null;
+        if (!forced && FailureGuard.FindBlockingExecution(job, waiting: null) is not null) return null;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return Placement.Choose(job, context, id);
-        if (Line(job, context) is { } node) return [node];
+        if (FindQueueNode(job, context) is { } node) return [node];
         return forced ? Placement.Choose(job, context, id) : null;
     }
 
     /// <summary>Where an attempt of an existing execution may be placed now.</summary>
-    internal static Place PlaceOf(JobState job, PlanningContext context, OpenExecution open, AttemptId attempt)
+    internal static PlacementConstraint GetPlacementConstraint(JobState job, PlanningContext context, OpenExecution open, AttemptId attempt)
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow) return new Place(null, FailureGuard.Awaited(job, open));
+        if (job.Definition.Overlap == OverlapPolicy.Allow) return new PlacementConstraint(null, FailureGuard.FindBlockingExecution(job, open));
         // An attempt queued on an executor would hold a concurrency slot without running.
-        var atExecutor = AtExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
-        var live = Live(job, attempt, open, others: !atExecutor);
+        var atExecutor = IsEnforcedByExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
+        var live = FindArmedExecution(job, attempt, open, others: !atExecutor);
         if (live is { } first)
         {
-            if (atExecutor && Line(job, context, besides: attempt) is { } node) return new Place(node, null);
-            return open.Forced ? Place.Anywhere : new Place(null, first);
+            if (atExecutor && FindQueueNode(job, context, besides: attempt) is { } node) return new PlacementConstraint(node, null);
+            return open.Forced ? PlacementConstraint.Anywhere : new PlacementConstraint(null, first);
         }
 
         // If the scheduler enforces overlap, only the earliest execution proceeds.
-        if (atExecutor || open.Forced) return Place.Anywhere;
-        return EarlierUnplaced(job, open) is { } earlier ? new Place(null, earlier) : Place.Anywhere;
+        if (atExecutor || open.Forced) return PlacementConstraint.Anywhere;
+        return FindEarlierUnplaced(job, open) is { } earlier ? new PlacementConstraint(null, earlier) : PlacementConstraint.Anywhere;
     }
 
     /// <summary>Explains why an overdue attempt has not started. Null if the cause is unrelated to overlap.</summary>
-    public static string? WhyItWaits(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
+    public static string? WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
     {
-        if (open.Forced || attempt.IsOver) return null;
+        if (open.Forced || attempt.IsFinished) return null;
         if (job.Definition.Overlap == OverlapPolicy.Allow)
-            return FailureGuard.Awaited(job, open) is { } awaited ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job" : null;
+            return FailureGuard.FindBlockingExecution(job, open) is { } awaited ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job" : null;
         if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now) return null;
         var before = job.Open.Where(o => o.Id != open.Id && (IsBefore(o, open) || o.Forced)).MinBy(o => o.Due);
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
     /// <summary>The node that holds all open attempts, if there is exactly one and it is still eligible.</summary>
-    private static NodeInfo? Line(JobState job, PlanningContext context, AttemptId? besides = null)
+    private static NodeInfo? FindQueueNode(JobState job, PlanningContext context, AttemptId? besides = null)
     {
-        if (!AtExecutor(job.Definition)) return null;
+        if (!IsEnforcedByExecutor(job.Definition)) return null;
         Incarnation? on = null;
         foreach (var open in job.Open)
         {
             foreach (var attempt in open.Attempts)
             {
-                if (attempt.Id == besides || attempt.IsOver) continue;
+                if (attempt.Id == besides || attempt.IsFinished) continue;
                 if (attempt.Phase == AttemptPhase.Unplaced)
                 {
                     // Unplaced attempts are placed in due time order, and a new execution must not overtake them.
@@ -124,9 +124,9 @@ public static class OverlapRules
 
     /// <summary>The node of a process, if it is eligible for the job.</summary>
     internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
-        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.Demand, node) ? node : null;
+        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.EffectiveTarget, node) ? node : null;
 
-    private static OpenExecution? Live(JobState job, AttemptId besides, OpenExecution own, bool others)
+    private static OpenExecution? FindArmedExecution(JobState job, AttemptId besides, OpenExecution own, bool others)
     {
         foreach (var open in job.Open)
         {
@@ -138,7 +138,7 @@ public static class OverlapRules
         return null;
     }
 
-    private static OpenExecution? EarlierUnplaced(JobState job, OpenExecution own)
+    private static OpenExecution? FindEarlierUnplaced(JobState job, OpenExecution own)
     {
         foreach (var open in job.Open)
             if (open.Id != own.Id && !open.Forced && IsBefore(open, own) && open.Attempts.Any(a => a.Phase == AttemptPhase.Unplaced)) return open;
@@ -149,10 +149,10 @@ public static class OverlapRules
     internal static bool IsBefore(OpenExecution a, OpenExecution b) =>
         a.Due != b.Due ? a.Due < b.Due : string.CompareOrdinal(a.Id.Suffix, b.Id.Suffix) < 0;
 
-    /// <param name="Only">The only allowed node, or null if any matching node is allowed.</param>
+    /// <param name="RequiredNode">The only allowed node, or null if any matching node is allowed.</param>
     /// <param name="WaitsFor">The execution that the attempt must wait for, or null.</param>
-    internal readonly record struct Place(NodeInfo? Only, OpenExecution? WaitsFor)
+    internal readonly record struct PlacementConstraint(NodeInfo? RequiredNode, OpenExecution? WaitsFor)
     {
-        public static readonly Place Anywhere = new(null, null);
+        public static readonly PlacementConstraint Anywhere = new(null, null);
     }
 }

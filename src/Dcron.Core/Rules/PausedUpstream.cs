@@ -9,21 +9,21 @@ public static class PausedUpstream
 {
     /// <param name="find">Returns null for a job that is not visible, which is assumed not to be paused.</param>
     /// <returns>The paused upstream jobs. Empty if scheduled runs still reach the job.</returns>
-    public static ImmutableArray<JobId> Of(JobView job, Func<JobId, JobView?> find)
+    public static ImmutableArray<JobId> Find(JobView job, Func<JobId, JobView?> find)
     {
         Dictionary<JobId, ImmutableArray<JobId>> known = [];
-        return Behind(job);
+        return FindUpstreamPauses(job);
 
-        ImmutableArray<JobId> Behind(JobView step)
+        ImmutableArray<JobId> FindUpstreamPauses(JobView step)
         {
             if (step.Definition.Schedule is not AfterSchedule after) return [];
-            var parents = after.Jobs.Select(At).ToList();
+            var parents = after.Jobs.Select(FindPauses).ToList();
             return after.Join == AfterJoin.Any && parents.Exists(paused => paused.IsEmpty) ? [] : [.. parents.SelectMany(paused => paused).Distinct()];
         }
 
-        ImmutableArray<JobId> At(JobId name)
+        ImmutableArray<JobId> FindPauses(JobId name)
         {
-            if (known.TryAdd(name, []) && find(name) is { } step) known[name] = step.Pause is null ? Behind(step) : [name];
+            if (known.TryAdd(name, []) && find(name) is { } step) known[name] = step.Pause is null ? FindUpstreamPauses(step) : [name];
             return known[name];
         }
     }

@@ -11,16 +11,16 @@ public static class Pauses
     {
         var job = decision.Job;
         var same = job.Pause is { Rule: null } own && own.Reason == command.Reason && own.By == command.By && own.Until == command.Until;
-        if (same) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept) return decision.Answer(new JobReply.Refused(kept));
+        if (same) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept) return decision.WithReply(new JobReply.Refused(kept));
         var paused = new JobEvent.Paused(job.Name, decision.Now, command.Reason)
         {
             By = command.By,
             Until = command.Until,
-            ByAdministrator = command.Caller?.May(Right.Administer) == true,
+            ByAdministrator = command.Caller?.HasRight(Right.Administer) == true,
         };
-        Stop(decision, paused);
-        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        PlanDueThenPause(decision, paused);
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged, or null if it replaces it.</summary>
@@ -33,71 +33,71 @@ public static class Pauses
 
     /// <summary>Pauses a job that is being saved, unless it is already paused.</summary>
     /// <param name="asked">The requested pause, or null.</param>
-    internal static void Begin(Decision decision, Pause? asked)
+    internal static void ApplyRequestedPause(Decision decision, Pause? asked)
     {
         if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job) return;
         var paused = new JobEvent.Paused(job.Name, decision.Now, asked.Reason) { By = asked.By, Until = asked.Until, ByAdministrator = asked.ByAdministrator };
-        Stop(decision, paused);
+        PlanDueThenPause(decision, paused);
     }
 
     internal static Decision Resume(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
-        if (job.Pause is null) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
-        if (decision.Context.PauseRules.For(job.Definition) is { } rule)
+        if (job.Pause is null) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (decision.Context.PauseRules.FindFor(job.Definition) is { } rule)
         {
             var command = rule.Label is { } label ? $"dcron job resume --label {label}" : "dcron cluster resume";
-            var why = $"job '{job.Name}' is held by the pause of {rule.Covers} (rule {rule.Id}); lift that first, with '{command}'";
-            return decision.Answer(new JobReply.Refused(why));
+            var why = $"job '{job.Name}' is held by the pause of {rule.ScopeDescription} (rule {rule.Id}); lift that first, with '{command}'";
+            return decision.WithReply(new JobReply.Refused(why));
         }
 
-        Continue(decision, skipsMissed);
-        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+        ResumeAndSettle(decision, skipsMissed);
+        return decision.WithReply(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
     }
 
     /// <summary>Applies the pause rules to a job, after the rules or the job have changed.</summary>
-    public static void Follow(Decision decision)
+    public static void ApplyPauseRules(Decision decision)
     {
         if (decision.State is not { Deleted: false } job) return;
         if (job.Pause is { Rule: null }) return;
-        if (decision.Context.PauseRules.For(job.Definition) is { } rule)
+        if (decision.Context.PauseRules.FindFor(job.Definition) is { } rule)
         {
-            var held = Held(decision, rule);
+            var held = CreateRulePausedEvent(decision, rule);
             if (job.Pause is not { } now || now.Rule != held.Rule || now.Reason != held.Reason || now.By != held.By || now.Until != held.Until)
-                Stop(decision, held);
+                PlanDueThenPause(decision, held);
         }
         else if (job.Pause is not null)
         {
-            Continue(decision);
+            ResumeAndSettle(decision);
         }
     }
 
     /// <summary>Ends a job's own pause if it has expired. Pause rules are expired by their owner, not here.</summary>
-    internal static void EndIfOver(Decision decision)
+    internal static void EndIfExpired(Decision decision)
     {
         if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until) return;
-        if (decision.Context.PauseRules.For(decision.Job.Definition) is { } rule) decision.Emit(Held(decision, rule));
-        else Continue(decision);
+        if (decision.Context.PauseRules.FindFor(decision.Job.Definition) is { } rule) decision.Emit(CreateRulePausedEvent(decision, rule));
+        else ResumeAndSettle(decision);
     }
 
-    internal static JobEvent.Paused Held(Decision decision, PauseRule rule) =>
+    internal static JobEvent.Paused CreateRulePausedEvent(Decision decision, PauseRule rule) =>
         new(decision.Job.Name, decision.Now, rule.Reason) { By = rule.By, Until = rule.Until, Rule = rule.Id };
 
-    private static void Stop(Decision decision, JobEvent.Paused paused)
+    private static void PlanDueThenPause(Decision decision, JobEvent.Paused paused)
     {
         // A pause does not stop executions that were already due.
         if (decision.Job.Pause is null) Planning.PlanOnlyDue(decision);
         // That planning may have made a guard pause the job, and a rule must not replace the job's own pause.
-        if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null })) Hold(decision, paused);
+        if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null })) PauseAndRevoke(decision, paused);
     }
 
-    internal static void Hold(Decision decision, JobEvent.Paused paused)
+    internal static void PauseAndRevoke(Decision decision, JobEvent.Paused paused)
     {
         decision.Emit(paused);
         JobDecisions.Revoke(decision, o => o.StopsWithPause, "the job was paused");
     }
 
-    private static void Continue(Decision decision, bool skipsMissed = false)
+    private static void ResumeAndSettle(Decision decision, bool skipsMissed = false)
     {
         var job = decision.Job;
         decision.Emit(new JobEvent.Resumed(job.Name, decision.Now));
@@ -106,6 +106,6 @@ public static class Pauses
         Joins.SettlePause(decision, policy, cause);
         // Skip now, because a pending revocation defers planning, which would then apply the job's own misfire policy.
         if (skipsMissed) Misfires.SkipPause(decision, Misfires.Reason(policy, cause));
-        if (decision.Job.Revoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
+        if (decision.Job.IsRevoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
     }
 }

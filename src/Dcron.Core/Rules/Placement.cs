@@ -7,46 +7,46 @@ namespace Dcron.Core.Rules;
 public static class Placement
 {
     /// <summary>Assumed for a node that has not reported its capacity.</summary>
-    private const int UsualCapacity = 200;
+    private const int DefaultCapacity = 200;
 
-    private const int LookedAt = 64;
+    private const int MinSampleSize = 64;
 
     /// <summary>Up to as many eligible nodes as the target requests. Empty if none is eligible.</summary>
     public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
     {
-        var target = job.Definition.Demand;
+        var target = job.Definition.EffectiveTarget;
         if (target.Place == PlacementPolicy.Random) return Targeting.Choose(target, context.Nodes, execution);
-        var eligible = Targeting.Eligible(target, context.Nodes);
+        var eligible = Targeting.GetEligibleNodes(target, context.Nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
-        if (wanted == 1) return [One(job, eligible, execution)];
+        if (wanted == 1) return [ChooseOne(job, eligible, execution)];
         return target.Place == PlacementPolicy.LeastRunning
             ? LeastBusy(job, eligible, execution, wanted)
-            : Targeting.From(eligible, After(job.LastNode, eligible), wanted);
+            : Targeting.TakeWrapping(eligible, IndexAfter(job.LastNode, eligible), wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
     public static NodeInfo? ChooseOther(JobState job, PlanningContext context, ExecutionId execution, IReadOnlyCollection<string> taken)
     {
-        var target = job.Definition.Demand;
+        var target = job.Definition.EffectiveTarget;
         if (target.Place == PlacementPolicy.Random) return Targeting.ChooseOther(target, context.Nodes, execution, taken);
-        var free = Targeting.Free(target, context.Nodes, taken);
-        return free.Count == 0 ? null : One(job, free, execution);
+        var free = Targeting.GetUnusedNodes(target, context.Nodes, taken);
+        return free.Count == 0 ? null : ChooseOne(job, free, execution);
     }
 
-    private static NodeInfo One(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
+    private static NodeInfo ChooseOne(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
     {
-        if (job.Definition.Target.Place == PlacementPolicy.RoundRobin) return nodes[After(job.LastNode, nodes)];
+        if (job.Definition.Target.Place == PlacementPolicy.RoundRobin) return nodes[IndexAfter(job.LastNode, nodes)];
         if (nodes.Count == 1) return nodes[0];
         var hash = Targeting.HashOf(execution);
         var count = (ulong)nodes.Count;
         var first = hash % count;
         var second = (first + 1 + hash / count % (count - 1)) % count;
         var (a, b) = (nodes[(int)first], nodes[(int)second]);
-        return Load(job, b) < Load(job, a) ? b : a;
+        return GetLoad(job, b) < GetLoad(job, a) ? b : a;
     }
 
     // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted by name.
-    private static int After(string last, IReadOnlyList<NodeInfo> nodes)
+    private static int IndexAfter(string last, IReadOnlyList<NodeInfo> nodes)
     {
         var (low, high) = (0, nodes.Count);
         while (low < high)
@@ -62,17 +62,17 @@ public static class Placement
     // With many nodes, only a sample is compared, starting at a position chosen by the hash.
     private static IReadOnlyList<NodeInfo> LeastBusy(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, int wanted)
     {
-        var drawn = Targeting.From(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(LookedAt, 2 * wanted)));
-        return [.. drawn.OrderBy(n => Load(job, n)).ThenBy(n => StableHash.Of($"{execution} {n.Name}")).Take(wanted)];
+        var drawn = Targeting.TakeWrapping(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(MinSampleSize, 2 * wanted)));
+        return [.. drawn.OrderBy(n => GetLoad(job, n)).ThenBy(n => StableHash.Compute($"{execution} {n.Name}")).Take(wanted)];
     }
 
     // The job's own open attempts count before their node reports them, so that attempts planned in one decision are spread too.
-    private static double Load(JobState job, NodeInfo node)
+    private static double GetLoad(JobState job, NodeInfo node)
     {
         var own = 0;
         foreach (var open in job.Open)
             foreach (var attempt in open.Attempts)
-                if (!attempt.IsOver && attempt.Id.Node == node.Name) own++;
-        return (double)(node.Busy + own) / (node.Capacity > 0 ? node.Capacity : UsualCapacity);
+                if (!attempt.IsFinished && attempt.Id.Node == node.Name) own++;
+        return (double)(node.Busy + own) / (node.Capacity > 0 ? node.Capacity : DefaultCapacity);
     }
 }

@@ -11,18 +11,18 @@ namespace Dcron.Core.Rules;
 /// </summary>
 public static class Planning
 {
-    public const string Unavailable = "no scheduler or no store was there to start it";
+    public const string SchedulerUnavailableCause = "no scheduler or no store was there to start it";
 
     /// <summary>Plans all due times up to the horizon.</summary>
     /// <param name="cause">Why due times may be late, for the skip reason.</param>
-    public static void Plan(Decision decision, string cause = Unavailable) => PlanThrough(decision, decision.Context.Horizon, cause);
+    public static void Plan(Decision decision, string cause = SchedulerUnavailableCause) => PlanThrough(decision, decision.Context.Horizon, cause);
 
     /// <summary>Plans only past due times and arms nothing ahead, because later ones are subject to the change being applied.</summary>
-    internal static void PlanOnlyDue(Decision decision) => PlanThrough(decision, decision.Now, Unavailable);
+    internal static void PlanOnlyDue(Decision decision) => PlanThrough(decision, decision.Now, SchedulerUnavailableCause);
 
     private static void PlanThrough(Decision decision, DateTimeOffset horizon, string cause)
     {
-        if (decision.State is null || decision.Job.Revoking) return;
+        if (decision.State is null || decision.Job.IsRevoking) return;
         if (decision.Job is { Deleted: true, Open.IsEmpty: true } ended)
         {
             if (ended.StartedThrough <= decision.Now && ended.ParentOutbox.Undelivered.IsEmpty) decision.Emit(new JobEvent.Deleted(ended.Name, decision.Now));
@@ -30,9 +30,9 @@ public static class Planning
         }
 
         Rollbacks.Settle(decision);
-        Pauses.EndIfOver(decision);
+        Pauses.EndIfExpired(decision);
         if (decision.State is { Definition.IsLocal: true }) return;
-        Runaway.Guard(decision);
+        Runaway.PauseIfRunaway(decision);
         PendingPlacement.PlaceAll(decision);
         while (decision.State is { } job && job.NextDue is { } due && due <= horizon)
         {
@@ -43,7 +43,7 @@ public static class Planning
             }
 
             if (SkipCooldown(decision, due)) continue;
-            var settled = Misfires.IsMisfire(job.Definition.StartOf(due), decision.Now)
+            var settled = Misfires.IsMisfire(job.Definition.GetPlannedStart(due), decision.Now)
                 ? Misfires.Settle(decision, cause)
                 : PlanOne(decision, due, Trigger.Schedule);
             if (!settled) break;
@@ -56,14 +56,14 @@ public static class Planning
 
     /// <summary>When <see cref="Plan"/> next has work for this job. Null if it has none until the job's state changes.</summary>
     /// <param name="nextDue">The job's <see cref="JobState.NextDue"/>, passed in because it is expensive to compute and the caller has it.</param>
-    public static DateTimeOffset? WakeAt(JobState job, DateTimeOffset? nextDue, PlanningContext context)
+    public static DateTimeOffset? GetWakeTime(JobState job, DateTimeOffset? nextDue, PlanningContext context)
     {
-        if (job.Revoking) return null;
+        if (job.IsRevoking) return null;
         if (job is { Deleted: true, Open.IsEmpty: true }) return job.ParentOutbox.Undelivered.IsEmpty ? job.StartedThrough : null;
-        var again = context.Now + RetryForNode;
-        var waits = Joins.Waits(job) || Backfills.Waits(job, context) ? again : PlaceAt(job, context, again);
+        var again = context.Now + NodeRetryInterval;
+        var waits = Joins.HasReadyJoin(job) || Backfills.IsWaitingForNode(job, context) ? again : GetPlacementRetryTime(job, context, again);
         if (nextDue is not { } due) return Instants.Earliest(waits, job.Pause is { Rule: null } own ? own.Until : null);
-        var isDecidedWhenDue = OverlapRules.DecidedWhenDue(job, context)
+        var isDecidedWhenDue = OverlapRules.IsDecidedWhenDue(job, context)
             || context.Slots.IsLimited(job.Definition) || job.Definition.WhyExcluded(due) is not null;
         var wake = isDecidedWhenDue ? due : due - context.ArmAhead;
         // An overdue due time that is still unplanned is waiting for a node.
@@ -71,7 +71,7 @@ public static class Planning
     }
 
     // When to retry placing unplaced attempts. Under a concurrency limit, none is placed before its start time, which jitter may delay.
-    private static DateTimeOffset? PlaceAt(JobState job, PlanningContext context, DateTimeOffset again)
+    private static DateTimeOffset? GetPlacementRetryTime(JobState job, PlanningContext context, DateTimeOffset again)
     {
         if (!job.HasAttempt(AttemptPhase.Unplaced)) return null;
         if (!context.Slots.IsLimited(job.Definition)) return again;
@@ -85,36 +85,36 @@ public static class Planning
         var job = decision.Job;
         // Placing the previous catch-up may have ended an execution, and with it paused the job.
         if (job.Pause is not null) return false;
-        if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Demand, due)) return false;
-        if (due > decision.Now && OverlapRules.DecidedWhenDue(job, decision.Context)) return false;
+        if (due > decision.Now && decision.Context.ShouldWaitForNodes(job.Definition.EffectiveTarget, due)) return false;
+        if (due > decision.Now && OverlapRules.IsDecidedWhenDue(job, decision.Context)) return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown) return SkipOne(decision, due, cooldown, unintended: false);
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
         // Jitter may start later due times before this one, so it must not block their planning.
         if (decision.Context.Slots.IsLimited(job.Definition)) return PlanWithoutNode(decision, id, trigger);
-        if (OverlapRules.Choose(job, decision.Context, id, forced: false) is not { } nodes)
+        if (OverlapRules.ChooseNodes(job, decision.Context, id, forced: false) is not { } nodes)
         {
-            PendingPlacement.Plan(decision, id, trigger, job.Definition.StartOf(due));
+            PendingPlacement.Plan(decision, id, trigger, job.Definition.GetPlannedStart(due));
             PendingPlacement.PlaceAll(decision);
             return true;
         }
 
         if (nodes.Count > 0)
         {
-            decision.Emit(Planned(job, decision.Now, id, trigger, nodes, job.Definition.StartOf(due)));
+            decision.Emit(CreatePlannedEvent(job, decision.Now, id, trigger, nodes, job.Definition.GetPlannedStart(due)));
             return true;
         }
 
         // The job's own wait may exceed the misfire threshold, and must not delay later due times.
         if (job.Definition.Target.Wait > TimeSpan.Zero) return PlanWithoutNode(decision, id, trigger);
         if (MayFindNode(decision, due, trigger)) return false;
-        return SkipOne(decision, due, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
+        return SkipOne(decision, due, Targeting.WhyNoEligibleNode(job.Definition.EffectiveTarget, decision.Context.Nodes));
     }
 
     private static bool SkipOne(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
     {
-        decision.Emit(Skipped(decision.Job, decision.Context, Before(due), due, reason, unintended));
+        decision.Emit(CreateSkippedEvent(decision.Job, decision.Context, SecondBefore(due), due, reason, unintended));
         return true;
     }
 
@@ -123,7 +123,7 @@ public static class Planning
     {
         if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job) return false;
         if (OverlapRules.WhyCoolingDown(job, due) is not { } reason) return false;
-        SkipThrough(decision, Instants.Earlier(JobState.WholeSecond(decision.Now), Before(until)), reason, unintended: false);
+        SkipThrough(decision, Instants.Earlier(JobState.TruncateToSecond(decision.Now), SecondBefore(until)), reason, unintended: false);
         return true;
     }
 
@@ -131,7 +131,7 @@ public static class Planning
     private static bool PlanWithoutNode(Decision decision, ExecutionId id, Trigger trigger)
     {
         if (id.Due > decision.Now) return false;
-        PendingPlacement.Plan(decision, id, trigger, trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.StartOf(id.Due));
+        PendingPlacement.Plan(decision, id, trigger, trigger == Trigger.CatchUp ? decision.Now : decision.Job.Definition.GetPlannedStart(id.Due));
         return true;
     }
 
@@ -139,15 +139,15 @@ public static class Planning
     private static bool MayFindNode(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
-        var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.StartOf(due);
-        return decision.Now < decision.Context.WithoutNodeSince(job.Definition.Demand, wantedFrom) + PendingPlacement.Grace(job, decision.Context);
+        var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.GetPlannedStart(due);
+        return decision.Now < decision.Context.GetNodeWaitStart(job.Definition.EffectiveTarget, wantedFrom) + PendingPlacement.GetNodeGrace(job, decision.Context);
     }
 
     // Never skip ahead of time: the calendar, schedule or pause may still change, and a due time is settled only once.
     private static bool SkipExcluded(Decision decision, DateTimeOffset due)
     {
         if (due > decision.Now) return false;
-        var (reason, through) = decision.Job.Definition.Exclusions!.SameThrough(due, JobState.WholeSecond(decision.Now));
+        var (reason, through) = decision.Job.Definition.Exclusions!.GetExclusionSpan(due, JobState.TruncateToSecond(decision.Now));
         SkipThrough(decision, through, reason!, unintended: false);
         return true;
     }
@@ -160,45 +160,45 @@ public static class Planning
         {
             // A skip covers every due time in its range, so the range must not include one that has an execution.
             var job = decision.Job;
-            var after = job.Taken.Where(t => t < next).Append(job.Cursor).Max();
-            var upTo = job.Taken.Where(t => t > next).Select(Before).Append(through).Min();
-            var (excluded, last) = job.Definition.Exclusions?.SameThrough(next, upTo) ?? (null, upTo);
-            decision.Emit(Skipped(job, decision.Context, after, last, excluded ?? reason, unintended && excluded is null));
+            var after = job.PlannedDueTimes.Where(t => t < next).Append(job.Cursor).Max();
+            var upTo = job.PlannedDueTimes.Where(t => t > next).Select(SecondBefore).Append(through).Min();
+            var (excluded, last) = job.Definition.Exclusions?.GetExclusionSpan(next, upTo) ?? (null, upTo);
+            decision.Emit(CreateSkippedEvent(job, decision.Context, after, last, excluded ?? reason, unintended && excluded is null));
         }
     }
 
     // Dependent jobs are notified of only the latest due times, because an outage or a pause may have skipped a million.
-    private static JobEvent.DueTimesSkipped Skipped(
+    private static JobEvent.DueTimesSkipped CreateSkippedEvent(
         JobState job, PlanningContext context, DateTimeOffset after, DateTimeOffset through, string reason, bool unintended)
     {
         var skipped = new JobEvent.DueTimesSkipped(job.Name, context.Now, after, through, reason) { Unintended = unintended };
-        return context.FollowersOf(job.Name) is { IsEmpty: false } followers
-            ? skipped with { Followers = followers, Told = [.. DueTimes.LatestBetween(job.Definition, after, through, MaxTold)] }
+        return context.DependentsOf(job.Name) is { IsEmpty: false } dependents
+            ? skipped with { Dependents = dependents, NotifiedDueTimes = [.. DueTimes.LatestBetween(job.Definition, after, through, MaxPropagatedSkips)] }
             : skipped;
     }
 
     /// <summary>The maximum number of due times per skip that are reported to dependent jobs.</summary>
-    public const int MaxTold = 20;
+    public const int MaxPropagatedSkips = 20;
 
-    internal static JobEvent.ExecutionPlanned Planned(
+    internal static JobEvent.ExecutionPlanned CreatePlannedEvent(
         JobState job, DateTimeOffset now, ExecutionId id, Trigger trigger, IReadOnlyList<NodeInfo> nodes, DateTimeOffset startAt)
     {
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
         for (var i = 0; i < nodes.Count; i++)
-            attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, StartOn(nodes[i], job, trigger, startAt, now)));
+            attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, GetStartTimeOn(nodes[i], job, trigger, startAt, now)));
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 
     /// <summary>When the first attempt on a node starts, for an execution that is to start at <paramref name="startAt"/> and gets its nodes now.</summary>
-    internal static DateTimeOffset StartOn(NodeInfo node, JobState job, Trigger trigger, DateTimeOffset startAt, DateTimeOffset now)
+    internal static DateTimeOffset GetStartTimeOn(NodeInfo node, JobState job, Trigger trigger, DateTimeOffset startAt, DateTimeOffset now)
     {
         var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
-        if (!hasOffset || node.Name == PendingPlacement.Nowhere.Name) return startAt;
+        if (!hasOffset || node.Name == PendingPlacement.PlaceholderNode.Name) return startAt;
         // After an outage or a wait, offsets from the due time would have passed, and all nodes would start together.
-        return Instants.Later(startAt, JobState.WholeSecond(now)) + job.Definition.OffsetOf(node.Name);
+        return Instants.Later(startAt, JobState.TruncateToSecond(now)) + job.Definition.GetNodeOffset(node.Name);
     }
 
-    internal static DateTimeOffset Before(DateTimeOffset due) => due.AddSeconds(-1);
+    internal static DateTimeOffset SecondBefore(DateTimeOffset due) => due.AddSeconds(-1);
 
-    private static readonly TimeSpan RetryForNode = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan NodeRetryInterval = TimeSpan.FromSeconds(1);
 }

@@ -16,14 +16,14 @@ public static class Results
     /// <summary>Records an attempt's result. A result for an unknown or finished attempt is ignored.</summary>
     public static void Finish(Decision decision, AttemptId id, AttemptResult result)
     {
-        if (Find(decision.State, id) is not { IsOver: false }) return;
-        result = CutOff.Correct(id, result);
+        if (Find(decision.State, id) is not { IsFinished: false }) return;
+        result = CutOff.UpgradeLegacyResult(id, result);
         decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
-        if (!TryAgain(decision, id, result)) EndIfOver(decision, id.Execution);
+        if (!TryPlanRetry(decision, id, result)) EndExecutionIfFinished(decision, id.Execution);
     }
 
     /// <summary>Handles the confirmation that a revoked attempt has not started and never will.</summary>
-    public static void Disarmed(Decision decision, AttemptId id)
+    public static void HandleDisarmed(Decision decision, AttemptId id)
     {
         var attempt = Find(decision.State, id);
         if (attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced } || Rollbacks.EndIfInDoubt(decision, attempt)) return;
@@ -31,18 +31,18 @@ public static class Results
         if (decision.State?.Find(id.Execution) is not { } open) return;
 
         if (MayRunElsewhere(decision, open, id)) Replan(decision, open, attempt);
-        else EndIfOver(decision, id.Execution);
+        else EndExecutionIfFinished(decision, id.Execution);
     }
 
     /// <summary>Handles a revoked attempt that had already started. It keeps running.</summary>
-    public static void RevocationRefused(Decision decision, AttemptId id)
+    public static void HandleRevocationRefused(Decision decision, AttemptId id)
     {
         if (Find(decision.State, id) is { Phase: AttemptPhase.Revoking })
             decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
     }
 
     /// <summary>Revokes the unstarted attempts of a drained or stopping executor. They move to other nodes once it confirms.</summary>
-    public static void NodeLeaving(Decision decision, Incarnation on) => RevokeUnstarted(decision, on, "its node is drained");
+    public static void HandleNodeLeaving(Decision decision, Incarnation on) => RevokeUnstarted(decision, on, "its node is drained");
 
     /// <summary>Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.</summary>
     /// <param name="on">Restricts the revocation to this process. Null revokes on all processes.</param>
@@ -53,9 +53,9 @@ public static class Results
         if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
     }
 
-    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for <see cref="NodeIsBack"/>.</summary>
+    /// <summary>Handles an executor that is gone and can start nothing more. Attempts scheduled for after it stopped move to another node. Attempts that started, or may have, are lost, unless <paramref name="doubt"/> keeps them open for <see cref="HandleNodeReturned"/>.</summary>
     /// <param name="stoppedBy">The time, by the executor's clock, after which it started nothing. If null, it may have started attempts until now.</param>
-    public static void NodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, Doubt doubt)
+    public static void HandleNodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, InDoubtPolicy doubt)
     {
         var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
         foreach (var open in decision.State?.Open ?? [])
@@ -64,30 +64,30 @@ public static class Results
             {
                 if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) continue;
                 var hasStarted = decision.Context.HasStarted(attempt.Id);
-                if (attempt.StartAt > doubtfulThrough && !hasStarted) LeaveNode(decision, attempt);
+                if (attempt.StartAt > doubtfulThrough && !hasStarted) MoveOffNode(decision, attempt);
                 else if (StaysOpen(decision.Job, attempt, hasStarted, doubt)) continue;
-                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, Lost(attempt, hasStarted, decision.Now));
+                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, CreateLostResult(attempt, hasStarted, decision.Now));
                 if (decision.State is null) return;
             }
         }
     }
 
     /// <summary>Handles a restarted node that reports what its previous process <paramref name="on"/> had started. Attempts unknown to it never started, so they are placed again, if the misfire policy still allows it.</summary>
-    public static void NodeIsBack(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
+    public static void HandleNodeReturned(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
     {
         foreach (var open in decision.State?.Open ?? [])
         {
             foreach (var attempt in open.Attempts)
             {
                 if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking) || isKnown(attempt.Id)) continue;
-                if (attempt.Phase == AttemptPhase.Revoking || ArmAgain(decision, attempt)) LeaveNode(decision, attempt);
+                if (attempt.Phase == AttemptPhase.Revoking || TryPrepareRearm(decision, attempt)) MoveOffNode(decision, attempt);
                 if (decision.State is null) return;
             }
         }
     }
 
     /// <summary>Handles an armed attempt that never reached its live executor. Returns true if the caller should arm it again. Otherwise it ends the attempt, for example as skipped if it is too late for the misfire policy.</summary>
-    public static bool ArmAgain(Decision decision, OpenAttempt attempt)
+    public static bool TryPrepareRearm(Decision decision, OpenAttempt attempt)
     {
         if (Rollbacks.EndIfInDoubt(decision, attempt)) return false;
         if (decision.Job.Find(attempt.Id.Execution)?.KillReason is { } killed)
@@ -105,19 +105,19 @@ public static class Results
         return false;
     }
 
-    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, Doubt doubt) => doubt switch
+    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, InDoubtPolicy doubt) => doubt switch
     {
-        Doubt.AwaitsAll => true,
-        Doubt.AwaitsUnconfirmed => !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun,
+        InDoubtPolicy.AwaitsAll => true,
+        InDoubtPolicy.AwaitsUnconfirmed => !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun,
         _ => false,
     };
 
-    private static void LeaveNode(Decision decision, OpenAttempt attempt)
+    private static void MoveOffNode(Decision decision, OpenAttempt attempt)
     {
         if (Rollbacks.EndIfInDoubt(decision, attempt)) return;
         if (attempt.Phase == AttemptPhase.Revoking)
         {
-            Disarmed(decision, attempt.Id);
+            HandleDisarmed(decision, attempt.Id);
             return;
         }
 
@@ -129,7 +129,7 @@ public static class Results
             return;
         }
 
-        if (IsOneOfAll(job, open, attempt.Id) || !MayStart(job, open))
+        if (IsDroppableAllNodesAttempt(job, open, attempt.Id) || !MayStart(job, open))
         {
             var reason = $"node {attempt.Id.Node} left the cluster before the due time";
             Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
@@ -137,12 +137,12 @@ public static class Results
         }
 
         // If overlap is forbidden, leave the attempt unplaced: all of the job's attempts move to one other node together, once none is left on this one.
-        var node = job.Definition.Overlap == OverlapPolicy.Allow ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, Taken(open, attempt.Id)) : null;
+        var node = job.Definition.Overlap == OverlapPolicy.Allow ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, GetExcludedNodes(open, attempt.Id)) : null;
         var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
     }
 
-    private static AttemptResult Lost(OpenAttempt attempt, bool started, DateTimeOffset now) =>
+    private static AttemptResult CreateLostResult(OpenAttempt attempt, bool started, DateTimeOffset now) =>
         new(Outcome.Lost, null,
             started
                 ? $"node {attempt.Id.Node} left the cluster while it ran"
@@ -150,7 +150,7 @@ public static class Results
             null, now);
 
     // A retry is part of its execution. It uses the current definition and does not shift any due time.
-    private static bool TryAgain(Decision decision, AttemptId id, AttemptResult result)
+    private static bool TryPlanRetry(Decision decision, AttemptId id, AttemptResult result)
     {
         var job = decision.Job;
         var open = job.Find(id.Execution)!;
@@ -158,18 +158,18 @@ public static class Results
         var definition = job.Definition;
         var retry = IsRetryable(definition.Work, result) ? definition.Retry.DelayAfter(id) : null;
         var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
-            && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsExcludedDoubt(job, open);
+            && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsLostAndExcluded(job, open);
         // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
         var isDeclined = result.Outcome == Outcome.Skipped && StoredReason.IsDeclined(result.Reason) && id.Number < definition.Retry.Attempts + MaxReruns;
         if (isDeclined) (retry, rerun) = (TimeSpan.FromSeconds(1), true);
         if (retry is null && !rerun) return false;
 
         var next = id with { Number = id.Number + 1 };
-        var taken = Taken(open, next);
+        var taken = GetExcludedNodes(open, next);
         // If another attempt already has this ID, the two could not be distinguished.
         if (open.Find(next) is not null) return false;
         var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
-        if (node is null && NotAllowed.Is(result)) return false;
+        if (node is null && NotAllowed.Matches(result)) return false;
         // By this node's clock, the start time of a possibly started attempt on a lost node may still be slightly ahead.
         var previous = open.Find(id)!;
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
@@ -190,10 +190,10 @@ public static class Results
     private static NodeInfo? NodeForRetry(
         JobState job, PlanningContext context, OpenExecution open, AttemptId next, IReadOnlyCollection<string> taken, bool elsewhere)
     {
-        var place = OverlapRules.PlaceOf(job, context, open, next);
+        var place = OverlapRules.GetPlacementConstraint(job, context, open, next);
         if (place.WaitsFor is not null) return null;
-        if (place.Only is { } only) return taken.Contains(only.Name) ? null : only;
-        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) && Targeting.Matches(job.Definition.Demand, own) ? own : null;
+        if (place.RequiredNode is { } only) return taken.Contains(only.Name) ? null : only;
+        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) && Targeting.Matches(job.Definition.EffectiveTarget, own) ? own : null;
         return elsewhere
             ? Placement.ChooseOther(job, context, next.Execution, [next.Node, .. taken]) ?? same
             : same ?? Placement.ChooseOther(job, context, next.Execution, taken);
@@ -204,7 +204,7 @@ public static class Results
         var job = decision.Job;
         // A withdrawn execution's first attempt is planned again from the schedule. A retry belongs to a started execution, so it is not.
         var isPlannedAnew = open.Withdrawn && id.Number == 1;
-        return MayStart(job, open) && !isPlannedAnew && !IsExcludedDoubt(job, open) && IsWanted(job, open, id) && !IsLeftOut(job, decision.Context, open, id);
+        return MayStart(job, open) && !isPlannedAnew && !IsLostAndExcluded(job, open) && IsWithinNodeCount(job, open, id) && !IsDroppedWithNode(job, decision.Context, open, id);
     }
 
     // Whether an unstarted attempt of this execution may still start.
@@ -216,24 +216,24 @@ public static class Results
     }
 
     /// <summary>Whether the execution may have started on a lost node, and a calendar has since excluded its due time. Such an execution is not rerun.</summary>
-    internal static bool IsExcludedDoubt(JobState job, OpenExecution open) =>
+    internal static bool IsLostAndExcluded(JobState job, OpenExecution open) =>
         open.IsScheduled
         && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
         && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
         && job.Definition.WhyExcluded(open.Due) is not null;
 
     // An edit may ask for fewer nodes than the execution was planned for.
-    private static bool IsWanted(JobState job, OpenExecution open, AttemptId id) =>
+    private static bool IsWithinNodeCount(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is not { } wanted
         || open.Attempts.Count(a => a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended) < wanted;
 
     // A job for all nodes need not run on a node that is gone. Only its last remaining attempt waits for a node.
-    private static bool IsOneOfAll(JobState job, OpenExecution open, AttemptId id) =>
+    private static bool IsDroppableAllNodesAttempt(JobState job, OpenExecution open, AttemptId id) =>
         job.Definition.Target.Nodes is null && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
 
     // A job for all nodes need not run on a drained or stopping node either. A retry belongs to a started execution, so it moves instead.
-    private static bool IsLeftOut(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
-        id.Number == 1 && IsOneOfAll(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.Demand, node));
+    private static bool IsDroppedWithNode(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
+        id.Number == 1 && IsDroppableAllNodesAttempt(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.EffectiveTarget, node));
 
     // Limits at-least-once reruns, so that a job that crashes its node cannot take down the whole cluster.
     private const int MaxReruns = 3;
@@ -241,10 +241,10 @@ public static class Results
     private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
 
     /// <summary>Nodes that an attempt cannot move to: those that have an attempt with the same or a higher number (even an unplaced one, because IDs must be unique), those still running an earlier attempt, and those whose policy forbids it.</summary>
-    internal static IReadOnlyCollection<string> Taken(OpenExecution open, AttemptId moving) =>
+    internal static IReadOnlyCollection<string> GetExcludedNodes(OpenExecution open, AttemptId moving) =>
     [
         .. from a in open.Attempts
-           where a.Id != moving && (a.Id.Number >= moving.Number || a is { IsOver: false, Phase: not AttemptPhase.Unplaced } || NotAllowed.Is(a.Result))
+           where a.Id != moving && (a.Id.Number >= moving.Number || a is { IsFinished: false, Phase: not AttemptPhase.Unplaced } || NotAllowed.Matches(a.Result))
            select a.Id.Node,
     ];
 
@@ -253,36 +253,36 @@ public static class Results
     {
         var job = decision.Job;
         // The attempt stays unplaced if it never had a node, must queue because overlap is forbidden, or needs a slot under a possibly new limit.
-        var waits = PendingPlacement.IsNowhere(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
+        var waits = PendingPlacement.HasPlaceholderNode(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
         var node = waits ? null
-            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.Demand, same) ? same
-            : Placement.ChooseOther(job, decision.Context, open.Id, Taken(open, attempt.Id));
+            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.EffectiveTarget, same) ? same
+            : Placement.ChooseOther(job, decision.Context, open.Id, GetExcludedNodes(open, attempt.Id));
         var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
     }
 
-    private static void EndIfOver(Decision decision, ExecutionId id)
+    private static void EndExecutionIfFinished(Decision decision, ExecutionId id)
     {
-        if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsOver)) return;
+        if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsFinished)) return;
         var (outcome, reason) = open.Attempts is [{ Result: { } only }] ? (only.Outcome, only.Reason) : Summarize(open, decision.Job);
         // An execution of a deleted job must not affect a new job with the same name.
         var orphan = decision.Job.IsOrphan(open);
-        var followers = decision.Context.FollowersOf(id.Job);
-        decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Followers = followers, IsOrphan = orphan });
+        var dependents = decision.Context.DependentsOf(id.Job);
+        decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Dependents = dependents, IsOrphan = orphan });
         if (!orphan) FailureGuard.PauseIfReached(decision, id, outcome);
-        if (!orphan && outcome == Outcome.Succeeded && decision.State is { Deleted: false, Definition.Ephemeral: true } job && !Backfills.IsUnderWay(job))
+        if (!orphan && outcome == Outcome.Succeeded && decision.State is { Deleted: false, Definition.Ephemeral: true } job && !Backfills.IsInProgress(job))
             JobDecisions.Remove(decision);
     }
 
     private static (Outcome Outcome, string Reason) Summarize(OpenExecution open, JobState job)
     {
         var ended = open.Attempts.Where(a => a.Result is not null).ToList();
-        if (ended.Count == 0) return (Outcome.Cancelled, open.KillReason ?? $"the job was {WhatHappened(job, open)} before it started");
-        var outcome = Outcomes.Of(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
+        if (ended.Count == 0) return (Outcome.Cancelled, open.KillReason ?? $"the job was {GetCancellationCause(job, open)} before it started");
+        var outcome = Outcomes.FromAttempts(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
         return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
     }
 
-    private static string WhatHappened(JobState job, OpenExecution open)
+    private static string GetCancellationCause(JobState job, OpenExecution open)
     {
         if (job.Deleted || job.IsOrphan(open)) return "deleted";
         return job.Pause is not null && open.StopsWithPause ? "paused" : "edited";

@@ -15,7 +15,7 @@ public static class Rollbacks
     /// <summary>Settles all work that has no executor and may have started during the missing window.</summary>
     internal static void Settle(Decision decision)
     {
-        if (Of(decision) is { } rollback) Settle(decision, rollback);
+        if (FindApplicableRollback(decision) is { } rollback) Settle(decision, rollback);
     }
 
     private static void Settle(Decision decision, StoreRollback rollback)
@@ -24,12 +24,12 @@ public static class Rollbacks
         if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through) Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
             decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
-        foreach (var join in decision.Job.FollowerInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback)))
+        foreach (var join in decision.Job.DependentInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback)))
         {
             decision.Emit(new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, Reason)
             {
-                Cause = Cause.Skipped(name, Reason),
-                Followers = decision.Context.FollowersOf(name),
+                Cause = Cause.FromSkip(name, Reason),
+                Dependents = decision.Context.DependentsOf(name),
                 Again = join.Again,
             });
         }
@@ -43,12 +43,12 @@ public static class Rollbacks
     /// <returns>True if the attempt was ended as lost and must not be armed again.</returns>
     internal static bool EndIfInDoubt(Decision decision, OpenAttempt attempt)
     {
-        if (Of(decision) is not { } rollback || attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At) return false;
+        if (FindApplicableRollback(decision) is not { } rollback || attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At) return false;
         Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Lost, null, Reason, null, decision.Now));
         return true;
     }
 
-    private static StoreRollback? Of(Decision decision) =>
+    private static StoreRollback? FindApplicableRollback(Decision decision) =>
         decision.Context.Rollback is { } rollback && decision.State is { Deleted: false } job
         && job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun
             ? rollback

@@ -7,38 +7,38 @@ namespace Dcron.Core.Rules;
 public static class Runaway
 {
     /// <summary>The author recorded for such a pause.</summary>
-    public const string By = Definitions.Pause.ByRunawayGuard;
+    public const string PausedBy = Definitions.Pause.ByRunawayGuard;
 
     /// <summary>Pauses the job if it exceeds its rate limit.</summary>
-    internal static void Guard(Decision decision)
+    internal static void PauseIfRunaway(Decision decision)
     {
-        if (decision.State is { Deleted: false } job && WhyOver(job, decision.Context, job.Rate) is { } reason) Pause(decision, reason);
+        if (decision.State is { Deleted: false } job && WhyOverLimit(job, decision.Context, job.Rate) is { } reason) Pause(decision, reason);
     }
 
     /// <summary>Checks a requested run against the rate limit, and pauses the job if the run would exceed it.</summary>
     /// <returns>The reason for refusing the run, or null if it is allowed.</returns>
-    internal static string? Refuse(Decision decision)
+    internal static string? CheckRequestedRun(Decision decision)
     {
         var job = decision.Job;
-        if (job.Pause is { By: By } pause) return $"the {By} has paused it: {pause.Reason}";
-        var rate = job.Rate.At(decision.Now);
-        if (WhyOver(job, decision.Context, rate with { Count = rate.Count + 1 }) is not { } reason) return null;
+        if (job.Pause is { By: PausedBy } pause) return $"the {PausedBy} has paused it: {pause.Reason}";
+        var rate = job.Rate.GetWindowAt(decision.Now);
+        if (WhyOverLimit(job, decision.Context, rate with { Count = rate.Count + 1 }) is not { } reason) return null;
         Pause(decision, reason);
-        return $"the {By} stops it: {reason}";
+        return $"the {PausedBy} stops it: {reason}";
     }
 
     private static void Pause(Decision decision, string reason)
     {
         // Keep the job's own pause, which is more informative than this one.
         if (decision.Job.Pause is { Rule: null }) return;
-        Pauses.Hold(decision, new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = By });
+        Pauses.PauseAndRevoke(decision, new JobEvent.Paused(decision.Job.Name, decision.Now, reason) { By = PausedBy });
     }
 
-    private static string? WhyOver(JobState job, PlanningContext context, JobRate rate) => IsOver(job, context, rate.Count, out var limit)
+    private static string? WhyOverLimit(JobState job, PlanningContext context, JobRate rate) => IsOverLimit(job, context, rate.Count, out var limit)
         ? $"{rate.Count} executions in the minute from {Instants.Text(rate.Since)}, more than the {limit} that its schedule and dcron.scheduler.runaway allow; resume it when the cause is found"
         : null;
 
-    private static bool IsOver(JobState job, PlanningContext context, int count, out int limit)
+    private static bool IsOverLimit(JobState job, PlanningContext context, int count, out int limit)
     {
         limit = context.Runaway.Floor;
         if (limit == 0 || count <= limit) return false;

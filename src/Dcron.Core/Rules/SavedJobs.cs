@@ -10,15 +10,15 @@ public static class SavedJobs
     public const string SkipReason = "the job was restored from a backup that is older than this due time; it may have run before the restore";
 
     /// <summary>Executions that may have started, including those of dependent jobs with an undelivered result. A restore never starts them again.</summary>
-    public static IEnumerable<ExecutionId> UnderWay(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
-        .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Followers, (end, follower) => new ExecutionId(follower, end.Due, end.Suffix)));
+    public static IEnumerable<ExecutionId> GetPossiblyStarted(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
+        .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Dependents, (end, dependent) => new ExecutionId(dependent, end.Due, end.Suffix)));
 
     /// <summary>The job's state without references to nodes or messages. Due times that are only armed return to the schedule, and the rest count as settled.</summary>
-    public static JobState Of(JobState job, DateTimeOffset now)
+    public static JobState FromJob(JobState job, DateTimeOffset now)
     {
         var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
         var started = scheduled.Select(open => open.Due).Where(due => due <= now).Append(job.StartedThrough).Max();
-        var cursor = Instants.Earlier(job.Cursor, Instants.Later(JobState.WholeSecond(now), started));
+        var cursor = Instants.Earlier(job.Cursor, Instants.Later(JobState.TruncateToSecond(now), started));
         var taken = scheduled.Where(open => open.Due > cursor && (open.Due <= started || open.KillReason is not null)).Select(open => open.Due);
         return job with
         {
@@ -32,12 +32,12 @@ public static class SavedJobs
                 : job.Backfill,
             // Partitions are read one after another, so a dependent job may have seen a result number that its parent would reuse.
             ParentOutbox = ParentOutbox.None,
-            FollowerInbox = job.FollowerInbox with { Heard = [] },
+            DependentInbox = job.DependentInbox with { UpstreamOffsets = [] },
         };
     }
 
     /// <summary>The state of a job in the trash, with its deletion as the update time. Null if its document is unreadable, so it cannot be restored.</summary>
-    public static JobState? Of(DeletedJob job)
+    public static JobState? FromDeletedJob(DeletedJob job)
     {
         using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
         return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _) ? null : new JobState
@@ -61,31 +61,31 @@ public static class SavedJobs
     internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
     {
         var (name, now, present) = (saved.Name, decision.Now, decision.State);
-        if (present is { Deleted: true } && !saved.Deleted) return decision.Answer(new JobReply.Refused("a deleted job with this name is still running"));
-        if (present is not null) return decision.Answer(new JobReply.Accepted(JobChange.None, present.Revision, []));
+        if (present is { Deleted: true } && !saved.Deleted) return decision.WithReply(new JobReply.Refused("a deleted job with this name is still running"));
+        if (present is not null) return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
 
         decision.Emit(new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } });
-        decision.Answer(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
+        decision.WithReply(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
         if (saved.Deleted) return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
 
-        if (!catchesUp) LeaveThePast(decision);
+        if (!catchesUp) SkipPastDueTimes(decision);
         // Emit a Paused event, which releases without backup support also read. Bypass the usual pause rules, which first plan overdue due times.
         if (saved.Pause is { Rule: null } own)
             decision.Emit(new JobEvent.Paused(name, now, own.Reason) { By = own.By, Until = own.Until, ByAdministrator = own.ByAdministrator });
-        else if (decision.Context.PauseRules.For(saved.Definition) is { } rule) decision.Emit(Pauses.Held(decision, rule));
-        Pauses.Follow(decision);
+        else if (decision.Context.PauseRules.FindFor(saved.Definition) is { } rule) decision.Emit(Pauses.CreateRulePausedEvent(decision, rule));
+        Pauses.ApplyPauseRules(decision);
         Planning.Plan(decision);
         return decision;
     }
 
-    private static void LeaveThePast(Decision decision)
+    private static void SkipPastDueTimes(Decision decision)
     {
         var job = decision.Job;
-        Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), SkipReason, unintended: false);
+        Planning.SkipThrough(decision, JobState.TruncateToSecond(decision.Now), SkipReason, unintended: false);
         if (job.Backfill is { EndedAt: null }) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
         // Do not notify dependent jobs, because one that runs on any outcome would start.
-        var cause = Cause.Skipped(job.Name, SkipReason) with { Expected = true };
-        foreach (var join in job.FollowerInbox.Joins.Where(join => !join.Settled))
+        var cause = Cause.FromSkip(job.Name, SkipReason) with { Expected = true };
+        foreach (var join in job.DependentInbox.Joins.Where(join => !join.Settled))
             decision.Emit(new JobEvent.JoinSkipped(job.Name, decision.Now, join.Due, join.Suffix, SkipReason) { Cause = cause });
     }
 }

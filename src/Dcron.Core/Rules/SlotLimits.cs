@@ -18,7 +18,7 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
         (Cluster > 0 ? [(AllJobs, Cluster)] : Enumerable.Empty<(string, int)>()).Concat(Labels.Select(l => (l.Label.ToString(), l.Max)));
 
     /// <summary>The names of the limits that apply to a job. Usually empty.</summary>
-    public ImmutableArray<string> Of(JobDefinition job)
+    public ImmutableArray<string> GetLimitNames(JobDefinition job)
     {
         if ((Cluster == 0 && Labels.IsEmpty) || job.IsLocal) return [];
         var names = ImmutableArray.CreateBuilder<string>();
@@ -41,6 +41,6 @@ public sealed record JobSlots(JobId Job, ImmutableArray<string> Limits, int Prio
     public override int GetHashCode() => HashCode.Combine(Job, Taken, Waiting.Length);
 }
 
-/// <param name="From">The attempt's planned start time.</param>
+/// <param name="StartAt">The attempt's planned start time.</param>
 /// <param name="Weight">The number of slots needed: more than one if it runs on several nodes.</param>
-public readonly record struct SlotRequest(AttemptId Attempt, DateTimeOffset From, int Weight);
+public readonly record struct SlotRequest(AttemptId Attempt, DateTimeOffset StartAt, int Weight);

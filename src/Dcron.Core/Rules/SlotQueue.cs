@@ -6,61 +6,61 @@ namespace Dcron.Core.Rules;
 public sealed class SlotQueue(SlotLimits limits, int partitions)
 {
     // How long free slots are reserved for a request that needs several. It is limited because the attempts that it waits for may hang.
-    private static readonly TimeSpan KeepFor = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan MaxReservationTime = TimeSpan.FromMinutes(10);
 
     private readonly ImmutableArray<(string Name, int Max)> all = [.. limits.All];
     private readonly Dictionary<JobId, JobSlots> jobs = [];
     private readonly Dictionary<string, int> taken = limits.All.ToDictionary(l => l.Name, _ => 0, StringComparer.Ordinal);
-    private readonly Dictionary<string, int> wanted = limits.All.ToDictionary(l => l.Name, _ => 0, StringComparer.Ordinal);
-    private readonly SortedSet<Place> waiting = [];
-    private readonly HashSet<int> told = [];
+    private readonly Dictionary<string, int> waitingCounts = limits.All.ToDictionary(l => l.Name, _ => 0, StringComparer.Ordinal);
+    private readonly SortedSet<QueueEntry> waiting = [];
+    private readonly HashSet<int> reportedPartitions = [];
     private readonly List<Grant> granted = [];
 
     // Per limit, since when free slots have been reserved, and for which attempt first. That attempt may have been queued long before.
-    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> still = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (AttemptId For, DateTimeOffset Since)> reservations = new(StringComparer.Ordinal);
     private long lastGrant;
 
     /// <summary>Discards a partition's state when it starts, before it reports all its jobs.</summary>
-    public void Begin(int partition)
+    public void ResetPartition(int partition)
     {
-        told.Add(partition);
-        foreach (var grant in granted.Where(g => g.Partition == partition).ToList()) Void(grant);
-        foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList()) Forget(job);
+        reportedPartitions.Add(partition);
+        foreach (var grant in granted.Where(g => g.Partition == partition).ToList()) ReleaseGrant(grant);
+        foreach (var job in jobs.Keys.Where(j => j.PartitionOf(partitions) == partition).ToList()) RemoveJob(job);
     }
 
     /// <summary>Applies a partition's report of changed jobs and of the last grant that it received.</summary>
-    public void Note(int partition, long heard, IEnumerable<JobSlots> changed)
+    public void ApplyReport(int partition, long lastReceivedGrant, IEnumerable<JobSlots> changed)
     {
         foreach (var job in changed)
         {
-            Forget(job.Job);
+            RemoveJob(job.Job);
             if (job.Taken == 0 && job.Waiting.IsEmpty) continue;
             jobs[job.Job] = job;
-            Count(job, 1);
-            foreach (var request in job.Waiting) waiting.Add(new Place(job.Priority, request, job.Limits));
+            AdjustCounts(job, 1);
+            foreach (var request in job.Waiting) waiting.Add(new QueueEntry(job.Priority, request, job.Limits));
         }
 
         // The report already reflects these grants.
-        foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= heard).ToList()) Void(grant);
+        foreach (var grant in granted.Where(g => g.Partition == partition && g.Number <= lastReceivedGrant).ToList()) ReleaseGrant(grant);
     }
 
     /// <summary>Grants free slots to the next waiting requests.</summary>
     public ImmutableArray<Grant> GrantNext(DateTimeOffset now)
     {
-        if (told.Count < partitions || waiting.Count == 0) return [];
-        foreach (var (limit, (attempt, _)) in still)
-            if (!IsWaiting(attempt)) still.Remove(limit);
+        if (reportedPartitions.Count < partitions || waiting.Count == 0) return [];
+        foreach (var (limit, (attempt, _)) in reservations)
+            if (!IsWaiting(attempt)) reservations.Remove(limit);
         var given = ImmutableArray.CreateBuilder<Grant>();
         var kept = new Dictionary<string, AttemptId>(StringComparer.Ordinal);
         foreach (var place in waiting)
         {
             if (all.All(l => taken[l.Name] >= l.Max || kept.ContainsKey(l.Name))) break;
-            if (IsGranted(place) || Lacking(place, kept, now).Count > 0) continue;
+            if (IsGranted(place) || FindBlockingLimits(place, kept, now).Count > 0) continue;
             var grant = new Grant(place.Request.Attempt.Execution.Job.PartitionOf(partitions), ++lastGrant, place);
             foreach (var limit in place.Limits)
             {
                 taken[limit] += place.Request.Weight;
-                if (still.TryGetValue(limit, out var stands) && stands.For == place.Request.Attempt) still.Remove(limit);
+                if (reservations.TryGetValue(limit, out var stands) && stands.For == place.Request.Attempt) reservations.Remove(limit);
             }
 
             granted.Add(grant);
@@ -68,12 +68,12 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         }
 
         foreach (var (limit, attempt) in kept)
-            if (taken[limit] < MaxOf(limit)) still.TryAdd(limit, (attempt, now));
+            if (taken[limit] < MaxOf(limit)) reservations.TryAdd(limit, (attempt, now));
         return given.ToImmutable();
     }
 
     public ImmutableArray<LimitView> Limits =>
-        [.. all.Select(l => new LimitView(l.Name, l.Max, taken[l.Name], wanted[l.Name]))];
+        [.. all.Select(l => new LimitView(l.Name, l.Max, taken[l.Name], waitingCounts[l.Name]))];
 
     /// <summary>The waiting requests in queue order, each with the limits that block it.</summary>
     public IEnumerable<QueuedView> Queued(DateTimeOffset now)
@@ -83,41 +83,41 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         foreach (var place in waiting)
         {
             if (IsGranted(place)) continue;
-            var full = Lacking(place, kept, now);
-            var reason = told.Count < partitions ? "the new active scheduler is still counting running attempts"
+            var full = FindBlockingLimits(place, kept, now);
+            var reason = reportedPartitions.Count < partitions ? "the new active scheduler is still counting running attempts"
                 : full.Count == 0 ? "being assigned to a node"
                 : "waiting for a slot under the concurrency limit "
-                    + string.Join(" and ", full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{KeptFor(l, place, kept)})"));
-            yield return new QueuedView(++position, place.Request.Attempt.Execution, place.Priority, place.Request.From, reason);
+                    + string.Join(" and ", full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{DescribeReservation(l, place, kept)})"));
+            yield return new QueuedView(++position, place.Request.Attempt.Execution, place.Priority, place.Request.StartAt, reason);
         }
     }
 
     private bool IsWaiting(AttemptId attempt) => jobs.TryGetValue(attempt.Execution.Job, out var job) && job.Waiting.Any(r => r.Attempt == attempt);
 
-    private bool IsGranted(Place place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
+    private bool IsGranted(QueueEntry place) => granted.Exists(g => g.Place.Request.Attempt == place.Request.Attempt);
 
     // The limits that block an entry. Slots that become free under a full limit are reserved for it, or smaller jobs could starve a multi-node job.
-    private List<string> Lacking(Place place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
+    private List<string> FindBlockingLimits(QueueEntry place, Dictionary<string, AttemptId> kept, DateTimeOffset now)
     {
         var lacking = new List<string>();
         foreach (var limit in place.Limits)
         {
             var full = !Fits(limit, place.Request.Weight);
             if (full || kept.ContainsKey(limit)) lacking.Add(limit);
-            if (full && now - StillSince(limit, place, now) < KeepFor) kept.TryAdd(limit, place.Request.Attempt);
+            if (full && now - GetReservationStart(limit, place, now) < MaxReservationTime) kept.TryAdd(limit, place.Request.Attempt);
         }
 
         return lacking;
     }
 
     // Requests that waited alongside the first share its reservation period.
-    private DateTimeOffset StillSince(string limit, Place place, DateTimeOffset now)
+    private DateTimeOffset GetReservationStart(string limit, QueueEntry place, DateTimeOffset now)
     {
-        if (!still.TryGetValue(limit, out var reservation)) return now;
-        return reservation.Since > place.Request.From ? reservation.Since : place.Request.From;
+        if (!reservations.TryGetValue(limit, out var reservation)) return now;
+        return reservation.Since > place.Request.StartAt ? reservation.Since : place.Request.StartAt;
     }
 
-    private string KeptFor(string limit, Place place, Dictionary<string, AttemptId> kept) =>
+    private string DescribeReservation(string limit, QueueEntry place, Dictionary<string, AttemptId> kept) =>
         Fits(limit, place.Request.Weight) ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots" : "";
 
     // A request larger than the limit takes all slots, or it would wait forever.
@@ -130,42 +130,42 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         return int.MaxValue;
     }
 
-    private void Void(Grant grant)
+    private void ReleaseGrant(Grant grant)
     {
         granted.Remove(grant);
         foreach (var limit in grant.Place.Limits) taken[limit] -= grant.Place.Request.Weight;
     }
 
-    private void Forget(JobId job)
+    private void RemoveJob(JobId job)
     {
         if (!jobs.Remove(job, out var known)) return;
-        Count(known, -1);
-        foreach (var request in known.Waiting) waiting.Remove(new Place(known.Priority, request, known.Limits));
+        AdjustCounts(known, -1);
+        foreach (var request in known.Waiting) waiting.Remove(new QueueEntry(known.Priority, request, known.Limits));
     }
 
-    private void Count(JobSlots job, int sign)
+    private void AdjustCounts(JobSlots job, int sign)
     {
         foreach (var limit in job.Limits)
         {
             taken[limit] += sign * job.Taken;
-            wanted[limit] += sign * job.Waiting.Length;
+            waitingCounts[limit] += sign * job.Waiting.Length;
         }
     }
 
-    public sealed record Place(int Priority, SlotRequest Request, ImmutableArray<string> Limits) : IComparable<Place>
+    public sealed record QueueEntry(int Priority, SlotRequest Request, ImmutableArray<string> Limits) : IComparable<QueueEntry>
     {
-        public int CompareTo(Place? other)
+        public int CompareTo(QueueEntry? other)
         {
             if (other is null) return 1;
             var order = other.Priority.CompareTo(Priority);
-            if (order == 0) order = Request.From.CompareTo(other.Request.From);
+            if (order == 0) order = Request.StartAt.CompareTo(other.Request.StartAt);
             return order != 0 ? order : string.CompareOrdinal(Request.Attempt.ToString(), other.Request.Attempt.ToString());
         }
     }
 
     /// <summary>A slot granted to a waiting request.</summary>
     /// <param name="Number">Increases with each grant. A partition reports the highest number that it has received.</param>
-    public sealed record Grant(int Partition, long Number, Place Place);
+    public sealed record Grant(int Partition, long Number, QueueEntry Place);
 }
 
 /// <summary>A concurrency limit and its usage, for display.</summary>

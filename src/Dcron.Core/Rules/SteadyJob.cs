@@ -13,7 +13,7 @@ public sealed class SteadyJob
     private const int MinArmed = 2;
 
     private readonly Queue<SteadyFire> armed;
-    private readonly (DateTimeOffset Due, DateTimeOffset At)[] last = new (DateTimeOffset, DateTimeOffset)[JobState.LastKept];
+    private readonly (DateTimeOffset Due, DateTimeOffset At)[] last = new (DateTimeOffset, DateTimeOffset)[JobState.MaxLastOutcomes];
     private readonly DateTimeOffset firstDue;
     private DateTimeOffset cursor;
     private DateTimeOffset lastSuccess;
@@ -25,21 +25,21 @@ public sealed class SteadyJob
 
     private SteadyJob(JobState job)
     {
-        (Before, state) = (job with { Open = [] }, job);
+        (InitialState, state) = (job with { Open = [] }, job);
         (cursor, recent, rate, NextDue, firstDue) = (job.Cursor, job.Recent, job.Rate, job.NextDue, job.Open[0].Due);
         durations = job.Counters.Durations;
 
         // Leave room for executions planned before the first one ends.
         armed = new Queue<SteadyFire>(job.Open.Length + 2);
-        foreach (var open in job.Open) armed.Enqueue(SteadyFire.Of(open.Attempts[0]));
+        foreach (var open in job.Open) armed.Enqueue(SteadyFire.FromAttempt(open.Attempts[0]));
     }
 
     /// <summary>The job's state on entering the fast path, without its executions. Its definition and revision are still current.</summary>
-    public JobState Before { get; }
+    public JobState InitialState { get; }
 
     public DateTimeOffset? NextDue { get; private set; }
 
-    public int Armed => armed.Count;
+    public int ArmedCount => armed.Count;
 
     /// <summary>Whether its oldest open execution was due by this instant.</summary>
     public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
@@ -53,25 +53,25 @@ public sealed class SteadyJob
     private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
 
     // Earliest start for a job that forbids overlap.
-    private DateTimeOffset TurnAt
+    private DateTimeOffset EarliestStart
     {
         get
         {
             if (succeeded > 0) return Latest.At;
-            return Before.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
+            return InitialState.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
         }
     }
 
     /// <summary>Returns null if the job does not qualify for the fast path.</summary>
-    public static SteadyJob? Of(JobState job, PlanningContext context)
+    public static SteadyJob? TryCreate(JobState job, PlanningContext context)
     {
-        if (job is not { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }) return null;
+        if (job is not { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, DependentInbox.Joins.IsEmpty: true }) return null;
         if (job.Backfill is { EndedAt: null } || job.Last is not ([] or [{ Outcome: Outcome.Succeeded }, ..])) return null;
         var definition = job.Definition;
         if (definition is not { Exclusions: null, Target.Nodes: 1 }) return null;
-        if (definition.Overlap != OverlapPolicy.Allow && !OverlapRules.AtExecutor(definition)) return null;
-        if (context.Slots.IsLimited(definition) || !context.FollowersOf(job.Name).IsEmpty || !IsAllPlain(job)) return null;
-        return JobFields.OffFastPath.FirstSet(definition) is null ? new SteadyJob(job) : null;
+        if (definition.Overlap != OverlapPolicy.Allow && !OverlapRules.IsEnforcedByExecutor(definition)) return null;
+        if (context.Slots.IsLimited(definition) || !context.DependentsOf(job.Name).IsEmpty || !HasOnlyPlainArmedExecutions(job)) return null;
+        return JobFields.OffFastPath.FindFirstSetField(definition) is null ? new SteadyJob(job) : null;
     }
 
     /// <summary>Plans <see cref="NextDue"/>. Returns null if it is beyond the horizon or needs the full rules.</summary>
@@ -79,41 +79,41 @@ public sealed class SteadyJob
     {
         if (NextDue is not { } due || due > context.Horizon || due <= context.Rollback?.Through) return null;
         if (context.Runaway.Floor > 0 && rate.Count > context.Runaway.Floor) return null;
-        var definition = Before.Definition;
+        var definition = InitialState.Definition;
         // Plan slightly late due times here too, so that a lagging scheduler does not slow down further.
-        if (Misfires.IsMisfire(due, context.Now) || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < TurnAt))) return null;
+        if (Misfires.IsMisfire(due, context.Now) || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < EarliestStart))) return null;
         var id = ExecutionId.Scheduled(definition.Name, due);
         if (NodeFor(id, context) is not { } node) return null;
 
-        var attempt = new PlannedAttempt(node.Name, node.Incarnation, 1, definition.StartOf(due));
-        var minute = rate.At(context.Now);
+        var attempt = new PlannedAttempt(node.Name, node.Incarnation, 1, definition.GetPlannedStart(due));
+        var minute = rate.GetWindowAt(context.Now);
         (NextDue, cursor, rate, state) = (definition.NextDue(due), due, minute with { Count = minute.Count + 1 }, null);
         armed.Enqueue(new SteadyFire(node.Name, node.Incarnation, due.UtcTicks, attempt.StartAt.UtcTicks, context.Now.UtcTicks));
         return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
     }
 
     /// <summary>Ends the oldest execution as succeeded. Returns null if the result needs the full rules, because it is for another execution or is not a plain success.</summary>
-    public SteadyEnd? Succeed(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
+    public SteadyEnd? TryRecordSuccess(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
     {
         var (job, due, now) = (id.Execution.Job, id.Execution.Due, context.Now);
         if (result is not { Outcome: Outcome.Succeeded, Reason: "", StartedAt: not null } || due > now) return null;
-        if (!armed.TryPeek(out var fire) || !fire.Is(on, id) || !context.FollowersOf(job).IsEmpty) return null;
+        if (!armed.TryPeek(out var fire) || !fire.Matches(on, id) || !context.DependentsOf(job).IsEmpty) return null;
 
         armed.Dequeue();
-        if (Before.Definition.Overlap != OverlapPolicy.Allow) fire = fire with { StartAt = Math.Max(fire.StartAt, TurnAt.UtcTicks) };
+        if (InitialState.Definition.Overlap != OverlapPolicy.Allow) fire = fire with { StartAt = Math.Max(fire.StartAt, EarliestStart.UtcTicks) };
         last[succeeded++ % last.Length] = (due, now);
         (lastSuccess, durations, recent, state) = (result.FinishedAt, durations.Add(result), recent.With(Outcome.Succeeded), null);
-        return new SteadyEnd(job, Before.Revision, fire, result, now);
+        return new SteadyEnd(job, InitialState.Revision, fire, result, now);
     }
 
-    public bool Has(Incarnation on, AttemptId id)
+    public bool IsAttemptArmedOn(Incarnation on, AttemptId id)
     {
         foreach (var fire in armed)
-            if (fire.Is(on, id)) return true;
+            if (fire.Matches(on, id)) return true;
         return false;
     }
 
-    public bool IsOn(Incarnation on)
+    public bool HasAttemptsOn(Incarnation on)
     {
         foreach (var fire in armed)
             if (fire.On == on) return true;
@@ -127,9 +127,9 @@ public sealed class SteadyJob
     public bool HasEnded(ExecutionId id) => succeeded > 0 && id.Suffix is "" && id.Due >= firstDue && id.Due <= Latest.Due;
 
     /// <summary>Whether <paramref name="job"/> is still this instance's <see cref="State"/>, unchanged by any rule.</summary>
-    public bool Is(JobState? job) => job is not null && ReferenceEquals(job, state);
+    public bool IsCurrentState(JobState? job) => job is not null && ReferenceEquals(job, state);
 
-    private static bool IsAllPlain(JobState job)
+    private static bool HasOnlyPlainArmedExecutions(JobState job)
     {
         var after = DateTimeOffset.MinValue;
         foreach (var open in job.Open)
@@ -146,40 +146,40 @@ public sealed class SteadyJob
 
     private NodeInfo? NodeFor(ExecutionId id, PlanningContext context)
     {
-        var definition = Before.Definition;
+        var definition = InitialState.Definition;
         if (definition.Overlap == OverlapPolicy.Allow || armed.Count == 0)
-            return Targeting.Choose(definition.Demand, context.Nodes, id) is [var chosen] ? chosen : null;
+            return Targeting.Choose(definition.EffectiveTarget, context.Nodes, id) is [var chosen] ? chosen : null;
         return armed.Count < OverlapRules.MaxQueued ? OverlapRules.EligibleNode(definition, context, armed.Peek().On) : null;
     }
 
     private JobState ToState()
     {
         var open = ImmutableArray.CreateBuilder<OpenExecution>(armed.Count);
-        foreach (var fire in armed) open.Add(fire.ToExecution(Before.Name, Before.Revision, result: null));
-        return Before with
+        foreach (var fire in armed) open.Add(fire.ToExecution(InitialState.Name, InitialState.Revision, result: null));
+        return InitialState with
         {
             Cursor = cursor,
             Rate = rate,
             Open = open.MoveToImmutable(),
             Recent = recent,
             Last = LastOutcomes(),
-            StartedThrough = succeeded > 0 && Latest.Due > Before.StartedThrough ? Latest.Due : Before.StartedThrough,
+            StartedThrough = succeeded > 0 && Latest.Due > InitialState.StartedThrough ? Latest.Due : InitialState.StartedThrough,
             Counters = succeeded > 0
-                ? Before.Counters with { Succeeded = Before.Counters.Succeeded + succeeded, LastSuccess = lastSuccess, Durations = durations }
-                : Before.Counters,
+                ? InitialState.Counters with { Succeeded = InitialState.Counters.Succeeded + succeeded, LastSuccess = lastSuccess, Durations = durations }
+                : InitialState.Counters,
         };
     }
 
     private ImmutableArray<LastOutcome> LastOutcomes()
     {
-        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>((int)Math.Min(last.Length, succeeded + Before.Last.Length));
+        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>((int)Math.Min(last.Length, succeeded + InitialState.Last.Length));
         for (var number = succeeded - 1; number >= 0 && outcomes.Count < last.Length; number--)
         {
             var (due, at) = last[number % last.Length];
-            outcomes.Add(new LastOutcome(ExecutionId.Scheduled(Before.Name, due), Outcome.Succeeded, "", at));
+            outcomes.Add(new LastOutcome(ExecutionId.Scheduled(InitialState.Name, due), Outcome.Succeeded, "", at));
         }
 
-        outcomes.AddRange(Before.Last, outcomes.Capacity - outcomes.Count);
+        outcomes.AddRange(InitialState.Last, outcomes.Capacity - outcomes.Count);
         return outcomes.MoveToImmutable();
     }
 }

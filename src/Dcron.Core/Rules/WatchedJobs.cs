@@ -10,7 +10,7 @@ namespace Dcron.Core.Rules;
 public static class WatchedJobs
 {
     /// <summary>Copies only the fields that a node may declare. Returns null if the job is not a valid line of this node.</summary>
-    public static JobDefinition? Admit(JobDefinition job, string node) =>
+    public static JobDefinition? SanitizeDeclaration(JobDefinition job, string node) =>
         job is not { Crontab.Nodes: [var holder], Work: ShellWork work, Schedule: not AfterSchedule } || holder != node || !WatchedNames.IsValid(job)
             ? null
             : new JobDefinition
@@ -30,7 +30,7 @@ public static class WatchedJobs
 
     /// <summary>Returns the refusal of a client's command, or null if the command is allowed.</summary>
     /// <param name="hasDeclared">Whether a node is connected. A job whose nodes are all gone may be deleted.</param>
-    public static JobReply? Refuse(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
+    public static JobReply? RefuseIfRestricted(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
     {
         var present = job is { Deleted: false, Definition.Crontab: not null } ? job.Definition : null;
         var why = (command, present) switch

@@ -30,7 +30,7 @@ public sealed class AfterSchedule : Schedule
     /// <summary>The maximum number of parents.</summary>
     public const int MaxJobs = 20;
 
-    private const string Start = "after ";
+    private const string TextPrefix = "after ";
 
     /// <param name="jobs">At least one, without duplicates.</param>
     public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join) : base(Describe(jobs, on, join), null) =>
@@ -44,11 +44,11 @@ public sealed class AfterSchedule : Schedule
     public AfterJoin Join { get; }
 
     /// <summary>Whether a recorded schedule text belongs to an <c>after</c> schedule.</summary>
-    public static bool IsText(string text) => text.StartsWith(Start, StringComparison.Ordinal);
+    public static bool IsAfterText(string text) => text.StartsWith(TextPrefix, StringComparison.Ordinal);
 
     public override DateTimeOffset? Next(DateTimeOffset after) => null;
 
-    public bool Wants(Outcome outcome) => On switch
+    public bool IsTriggeredBy(Outcome outcome) => On switch
     {
         AfterOn.Success => outcome == Outcome.Succeeded,
         AfterOn.Failure => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost,
@@ -61,6 +61,6 @@ public sealed class AfterSchedule : Schedule
         var words = new List<string>();
         if (on != AfterOn.Success) words.Add(on == AfterOn.Failure ? "failure" : "done");
         if (join == AfterJoin.Any) words.Add("any");
-        return Start + string.Join(", ", jobs) + (words.Count > 0 ? $" ({string.Join(", ", words)})" : "");
+        return TextPrefix + string.Join(", ", jobs) + (words.Count > 0 ? $" ({string.Join(", ", words)})" : "");
     }
 }

@@ -35,15 +35,15 @@ public sealed partial class AnchoredSchedule : Schedule
         {
             var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
             if (ticks > ZoneClock.LastTick) return null;
-            var due = inDays ? this.zone.FirstTickOf((long)ticks) : (long)ticks;
+            var due = inDays ? this.zone.ToUtcTicks((long)ticks) : (long)ticks;
             if (due > after.UtcTicks) return new DateTimeOffset(due, TimeSpan.Zero);
         }
     }
 
     /// <param name="start">The text after <c>from</c>.</param>
-    internal static Schedule? Read(string text, TimeSpan period, string start, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(string text, TimeSpan period, string start, ScheduleParser.Context context, List<Problem> problems)
     {
-        if (Shape().Match(start) is not { Success: true } shape)
+        if (StartRegex().Match(start) is not { Success: true } shape)
             return Refuse("'from' must be followed by a date, optionally with a time in whole seconds and an offset");
 
         var (time, offset) = (shape.Groups["time"].Value, shape.Groups["offset"].Value);
@@ -54,8 +54,8 @@ public sealed partial class AnchoredSchedule : Schedule
 
         var ticks = at.UtcTicks;
         return offset.Length > 0
-            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.StretchAt(ticks).Offset)
-            : new AnchoredSchedule(text, context, period, context.Zone.FirstTickOf(ticks), ticks);
+            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.GetPeriodAt(ticks).Offset)
+            : new AnchoredSchedule(text, context, period, context.Zone.ToUtcTicks(ticks), ticks);
 
         Schedule? Refuse(string message)
         {
@@ -67,5 +67,5 @@ public sealed partial class AnchoredSchedule : Schedule
     [GeneratedRegex(
         "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([Tt ](?<time>[0-9]{2}:[0-9]{2}(:[0-9]{2})?)(?<offset>[Zz]|[+-][0-9]{2}:[0-9]{2})?)?$",
         RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Shape();
+    private static partial Regex StartRegex();
 }

@@ -6,7 +6,7 @@ namespace Dcron.Core.Schedules;
 /// <summary>The fields of one cron expression, normalized to the syntax of Cronos.</summary>
 internal sealed class CronFields
 {
-    public static readonly ImmutableArray<(string Name, int First, int Last)> Known =
+    public static readonly ImmutableArray<(string Name, int First, int Last)> FieldRanges =
     [
         ("second", 0, 59), ("minute", 0, 59), ("hour", 0, 23), ("day of month", 1, 31), ("month", 1, 12), ("day of week", 0, 7),
     ];
@@ -17,10 +17,10 @@ internal sealed class CronFields
 
     public CronFormat Format => this.fields.Length == 6 ? CronFormat.IncludeSeconds : CronFormat.Standard;
 
-    public bool Spreads => this.fields.Any(each => each[0] == 'H');
+    public bool HasHashedField => this.fields.Any(each => each[0] == 'H');
 
     /// <summary>Whether the expression repeats within a day (a star, range or step in the hour, minute or second), rather than naming fixed times. The two behave differently when clocks are set back.</summary>
-    public bool Repeats => this.fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
+    public bool RepeatsWithinDay => this.fields.SkipLast(3).Any(each => each.AsSpan().IndexOfAny("*?-/") >= 0);
 
     public override string ToString() => string.Join(' ', this.fields);
 
@@ -31,46 +31,46 @@ internal sealed class CronFields
         string.Join(' ', [.. fields[..^1], "*", $"{UnionSchedule.Separator}", .. fields[..^3], "*", fields[^2], fields[^1]]);
 
     /// <summary>Returns null if Cronos rejects the expression, and adds a problem for each invalid field.</summary>
-    public static CronFields? Read(string text, JobId job, List<Problem> problems)
+    public static CronFields? Parse(string text, JobId job, List<Problem> problems)
     {
         var given = Split(text);
         if (given.Length is not (5 or 6) || CronHints.IsProse(text))
         {
-            problems.Add(new Problem(ScheduleParser.Field, WrongCount(text, given.Length), CronSchedule.Example));
+            problems.Add(new Problem(ScheduleParser.Field, DescribeInvalidExpression(text, given.Length), CronSchedule.Example));
             return null;
         }
 
         var first = 6 - given.Length;
-        var spelled = new CronFields([.. given.Select((each, i) => Spell(each, first + i, job))]);
+        var spelled = new CronFields([.. given.Select((each, i) => NormalizeField(each, first + i, job))]);
         if (CronExpression.TryParse(spelled.ToString(), spelled.Format, 0, out _)) return spelled;
 
         // Check the fields separately, so that every invalid one is reported.
         for (var i = 0; i < given.Length; i++)
         {
-            if (Wrong(given.Length, i, spelled.fields[i]) is not { } wrong) continue;
-            wrong = CronHints.OfStep(given[i], first + i) ?? wrong;
-            problems.Add(new Problem(ScheduleParser.Field, $"'{given[i]}' is not a valid {Known[first + i].Name}: {wrong}", CronSchedule.Example));
+            if (ValidateField(given.Length, i, spelled.fields[i]) is not { } wrong) continue;
+            wrong = CronHints.ForOversizedStep(given[i], first + i) ?? wrong;
+            problems.Add(new Problem(ScheduleParser.Field, $"'{given[i]}' is not a valid {FieldRanges[first + i].Name}: {wrong}", CronSchedule.Example));
         }
 
         return null;
     }
 
     // Cronos accepts neither a star inside a list nor a lower-case h. '~' is Dcron's alias for H.
-    private static string Spell(string field, int position, JobId job)
+    private static string NormalizeField(string field, int position, JobId job)
     {
-        if (HashRanges.AreIn(field)) field = HashRanges.Resolve(field, position, job) ?? field;
+        if (HashRanges.OccurIn(field)) field = HashRanges.Resolve(field, position, job) ?? field;
         if (field is "~" or "h") return "H";
         if (field.StartsWith("~/", StringComparison.Ordinal) || field.StartsWith("h/", StringComparison.Ordinal)) return "H" + field[1..];
         if (!field.Contains(',')) return field;
-        var all = $"{Known[position].First}-{Known[position].Last}";
+        var all = $"{FieldRanges[position].First}-{FieldRanges[position].Last}";
         return string.Join(',', field.Split(',').Select(item => item == "*" || item.StartsWith("*/", StringComparison.Ordinal) ? all + item[1..] : item));
     }
 
-    private static string? Wrong(int count, int index, string field)
+    private static string? ValidateField(int count, int index, string field)
     {
         if (field.Length > 1 && field.AsSpan(1).Contains('~')) return "random ranges are not supported; use H or H(a-b) to derive a value from the job name";
-        var (_, first, last) = Known[6 - count + index];
-        if (HashRanges.AreIn(field)) return $"expected H(a-b) or H(a-b)/n, with an ascending range within {first}-{last} and a step that fits in it";
+        var (_, first, last) = FieldRanges[6 - count + index];
+        if (HashRanges.OccurIn(field)) return $"expected H(a-b) or H(a-b)/n, with an ascending range within {first}-{last} and a step that fits in it";
 
         var alone = Enumerable.Repeat("*", count).ToArray();
         alone[index] = field;
@@ -81,23 +81,23 @@ internal sealed class CronFields
         }
         catch (CronFormatException refused)
         {
-            return Reason(refused.Message);
+            return ExtractReason(refused.Message);
         }
     }
 
     // Extracts the reason from a Cronos message such as "The given cron expression has an invalid format. Minutes: Value must be a number between 0 and 59 (all inclusive)."
-    private static string Reason(string message)
+    private static string ExtractReason(string message)
     {
         var start = message.IndexOf(": ", StringComparison.Ordinal);
         var reason = message[(start + 2)..].TrimEnd('.').Replace(" (all inclusive)", "", StringComparison.Ordinal);
         return char.ToLowerInvariant(reason[0]) + reason[1..];
     }
 
-    private static string WrongCount(string text, int count)
+    private static string DescribeInvalidExpression(string text, int count)
     {
-        if (count is 5 or 6) return $"'{text}' is not a valid cron expression{CronHints.Of(text)}";
+        if (count is 5 or 6) return $"'{text}' is not a valid cron expression{CronHints.ForExpression(text)}";
         var noun = count == 1 ? "field" : "fields";
-        var hint = count == 7 ? "; a year field is not supported, so use startsAt and expiresAt" : CronHints.Of(text);
+        var hint = count == 7 ? "; a year field is not supported, so use startsAt and expiresAt" : CronHints.ForExpression(text);
         return $"'{text}' has {count} {noun}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first){hint}";
     }
 }

@@ -3,7 +3,7 @@ namespace Dcron.Core.Schedules;
 /// <summary>Macros such as <c>@daily</c>. Each means exactly its cron expression, without load spreading, which only <c>H</c> provides.</summary>
 internal static class CronMacros
 {
-    private static readonly Dictionary<string, string> Meanings = new()
+    private static readonly Dictionary<string, string> Expansions = new()
     {
         ["@yearly"] = "0 0 1 1 *",
         ["@annually"] = "0 0 1 1 *",
@@ -15,8 +15,8 @@ internal static class CronMacros
         ["@minutely"] = "* * * * *",
     };
 
-    public static IReadOnlyCollection<string> Words => Meanings.Keys;
+    public static IReadOnlyCollection<string> Names => Expansions.Keys;
 
-    /// <param name="word">In lower case; one of <see cref="Words"/>.</param>
-    public static string Meaning(string word) => Meanings[word];
+    /// <param name="word">In lower case; one of <see cref="Names"/>.</param>
+    public static string Expand(string word) => Expansions[word];
 }

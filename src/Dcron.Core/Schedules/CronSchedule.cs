@@ -19,7 +19,7 @@ public sealed class CronSchedule : Schedule
     internal string Expression { get; }
 
     /// <summary>Whether the due times depend on the job's name.</summary>
-    internal bool Spreads { get; private init; }
+    internal bool IsHashed { get; private init; }
 
     /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
     internal bool IsWildcard =>
@@ -28,7 +28,7 @@ public sealed class CronSchedule : Schedule
     private bool SkipsGap { get; init; }
 
     public override Schedule WithCronDaylightSaving() =>
-        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone) { Spreads = Spreads, SkipsGap = IsWildcard };
+        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone) { IsHashed = IsHashed, SkipsGap = IsWildcard };
 
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
@@ -43,16 +43,16 @@ public sealed class CronSchedule : Schedule
         return cron.repeats == repeats && cron.SkipsGap == SkipsGap && cron.expression.Equals(expression);
     }
 
-    internal override int HashOfTimes() => Spreads ? HashCode.Combine(Text, expression) : GetHashCode();
+    internal override int HashOfTimes() => IsHashed ? HashCode.Combine(Text, expression) : GetHashCode();
 
-    internal static Schedule? Read(string text, string expression, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(string text, string expression, ScheduleParser.Context context, List<Problem> problems)
     {
-        if (CronFields.Read(expression, context.Job, problems) is not { } fields) return null;
+        if (CronFields.Parse(expression, context.Job, problems) is not { } fields) return null;
 
         var spelled = fields.ToString() is var anew && anew != text ? anew : text;
         // Use the upper half of the hash, because the lower half selects the job's partition.
-        var cron = fields.Spreads
-            ? CronExpression.Parse(spelled, fields.Format, (int)(StableHash.Of(context.Job.ToString()) >> 33))
+        var cron = fields.HasHashedField
+            ? CronExpression.Parse(spelled, fields.Format, (int)(StableHash.Compute(context.Job.ToString()) >> 33))
             : CronExpression.Parse(spelled, fields.Format);
         if (cron.GetNextOccurrence(DateTime.UnixEpoch) is null)
         {
@@ -60,14 +60,14 @@ public sealed class CronSchedule : Schedule
             return null;
         }
 
-        var spreads = fields.Spreads || HashRanges.AreIn(expression);
-        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.Repeats, context.Zone) { Spreads = spreads };
+        var spreads = fields.HasHashedField || HashRanges.OccurIn(expression);
+        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.RepeatsWithinDay, context.Zone) { IsHashed = spreads };
     }
 
     // Walks from one change of the zone's offset to the next. Between changes, local time is UTC plus a constant.
     private long? NextInZone(long after)
     {
-        var stretch = this.zone.StretchAt(after);
+        var stretch = this.zone.GetPeriodAt(after);
         var from = after + stretch.Offset;
         var inclusive = false;
         if (!this.repeats && from < stretch.RepeatsUntil) (from, inclusive) = (stretch.RepeatsUntil, true);
@@ -77,7 +77,7 @@ public sealed class CronSchedule : Schedule
             if (next < stretch.End + stretch.Offset) return next - stretch.Offset;
             if (stretch.End >= ZoneClock.LastTick) return null;
 
-            var following = this.zone.StretchAt(stretch.End);
+            var following = this.zone.GetPeriodAt(stretch.End);
             if (next < stretch.End + following.Offset && !SkipsGap) return stretch.End;
 
             from = stretch.End + following.Offset;

@@ -7,13 +7,13 @@ namespace Dcron.Core.Schedules;
 internal static class CronValues
 {
     /// <summary>The alternative number for Sunday, whose canonical value is 0.</summary>
-    public const int SundayAgain = 7;
+    public const int SundayAsSeven = 7;
 
-    private static readonly string[] Names = ["", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
-    private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
+    private static readonly string[] MonthNames = ["", "JAN", "FEB", "MAR", "APR", "MAY", "JUN", "JUL", "AUG", "SEP", "OCT", "NOV", "DEC"];
+    private static readonly string[] DayNames = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
     /// <param name="field">In Cronos syntax.</param>
-    /// <param name="last">59, 23, 31, 12, or <see cref="SundayAgain"/> for the day of the week.</param>
+    /// <param name="last">59, 23, 31, 12, or <see cref="SundayAsSeven"/> for the day of the week.</param>
     /// <param name="values">In ascending order. A star yields all values.</param>
     /// <returns>False if the field uses <c>L</c>, <c>W</c>, <c>#</c> or <c>H</c>.</returns>
     public static bool TryRead(string field, int first, int last, [NotNullWhen(true)] out int[]? values)
@@ -22,9 +22,9 @@ internal static class CronValues
         values = null;
         foreach (var item in field.Split(','))
         {
-            var (range, step) = item.Split('/') switch { [var r] => (r, 1), [var r, var s] when Number(s, last, out var n) => (r, n), _ => ("", 0) };
+            var (range, step) = item.Split('/') switch { [var r] => (r, 1), [var r, var s] when TryParseValue(s, last, out var n) => (r, n), _ => ("", 0) };
             if (step == 0 || !TryReadRange(range, item.Contains('/'), first, last, out var from, out var count)) return false;
-            for (var i = 0; i < count; i += step) found.Add(first + ((from - first + i) % Round(first, last)));
+            for (var i = 0; i < count; i += step) found.Add(first + ((from - first + i) % CycleLength(first, last)));
         }
 
         values = [.. found];
@@ -36,28 +36,28 @@ internal static class CronValues
         (from, count) = (first, last - first + 1);
         if (range is "*" or "?") return true;
         var ends = range.Split('-');
-        if (ends.Length > 2 || !Number(ends[0], last, out from)) return false;
+        if (ends.Length > 2 || !TryParseValue(ends[0], last, out from)) return false;
         if (ends.Length == 1)
         {
             count = stepped ? last - from + 1 : 1;
             return true;
         }
 
-        if (!Number(ends[1], last, out var to)) return false;
+        if (!TryParseValue(ends[1], last, out var to)) return false;
         // Cronos omits days in a stepped range that wraps around from Sunday as 7, so do not expand such a range.
-        if (stepped && to < from && from == last && last == SundayAgain) return false;
+        if (stepped && to < from && from == last && last == SundayAsSeven) return false;
         // A descending range wraps around: 22-2 runs from late evening to early morning.
-        count = to >= from ? to - from + 1 : Round(first, last) - (from - to) + 1;
+        count = to >= from ? to - from + 1 : CycleLength(first, last) - (from - to) + 1;
         return true;
     }
 
     // The number of distinct values before the field wraps around.
-    private static int Round(int first, int last) => last == SundayAgain ? 7 : last - first + 1;
+    private static int CycleLength(int first, int last) => last == SundayAsSeven ? 7 : last - first + 1;
 
-    public static bool Number(string text, int last, out int number)
+    public static bool TryParseValue(string text, int last, out int number)
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number)) return true;
-        number = Array.IndexOf(last == SundayAgain ? Days : last == 12 ? Names : [], text.ToUpperInvariant());
+        number = Array.IndexOf(last == SundayAsSeven ? DayNames : last == 12 ? MonthNames : [], text.ToUpperInvariant());
         return number >= 0;
     }
 }

@@ -3,7 +3,7 @@ namespace Dcron.Core.Schedules;
 /// <summary><c>@every 1h30m</c>: due at each multiple of the period since 1970-01-01T00:00:00Z. Edits, restarts, failovers and time zones therefore do not shift its due times.</summary>
 public sealed class EverySchedule : Schedule
 {
-    public const string Word = "@every";
+    public const string Keyword = "@every";
     internal const string Example = "@every 1h30m";
 
     private readonly long seconds;
@@ -22,22 +22,22 @@ public sealed class EverySchedule : Schedule
     }
 
     /// <summary>Returns an <see cref="AnchoredSchedule"/> if <c>from</c> follows the period.</summary>
-    internal static Schedule? Read(string text, string argument, ScheduleParser.Context context, List<Problem> problems)
+    internal static Schedule? Parse(string text, string argument, ScheduleParser.Context context, List<Problem> problems)
     {
         var words = CronFields.Split(argument);
         var from = Array.FindIndex(words, word => word.Equals("from", StringComparison.OrdinalIgnoreCase));
         if (from >= 0) argument = string.Join(' ', words[..from]);
 
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Word} must be followed by an interval", Example));
-        else if (DurationText.AskForUnit(argument) is { } question)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Word} {question}"));
+            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by an interval", Example));
+        else if (DurationText.GetMissingUnitHint(argument) is { } question)
+            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} {question}"));
         else if (!DurationText.TryParse(argument, out var period))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is not a valid duration: expected {DurationText.Rule}", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Keyword} is not a valid duration: expected {DurationText.Rule}", Example));
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
             problems.Add(new Problem(ScheduleParser.Field, $"the interval {argument} must be a whole number of seconds, at least 1s", Example));
         else if (from >= 0)
-            return AnchoredSchedule.Read(text, period, string.Join(' ', words[(from + 1)..]), context, problems);
+            return AnchoredSchedule.Parse(text, period, string.Join(' ', words[(from + 1)..]), context, problems);
         else
             return new EverySchedule(text, context.TimeZone, period);
         return null;

@@ -27,16 +27,16 @@ internal static partial class ForeignSchedules
         if (ZonePrefix().Match(text) is { Success: true } prefix)
             return ("a cron expression with a CRON_TZ or TZ prefix", FromPrefixed(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value));
         if (text.StartsWith(OnCalendar, StringComparison.OrdinalIgnoreCase))
-            return (Systemd, SystemdCalendar.From(text[OnCalendar.Length..].Trim()) ?? Translation.None("expected weekdays, a date or a time"));
+            return (Systemd, SystemdCalendar.Translate(text[OnCalendar.Length..].Trim()) ?? Translation.Unsupported("expected weekdays, a date or a time"));
 
         var fields = CronFields.Split(text);
         if (QuartzCron.FromAws(fields) is { } aws) return (AwsCron, aws);
-        if (QuartzCron.From(fields) is { } quartz) return (Quartz, quartz);
+        if (QuartzCron.FromQuartz(fields) is { } quartz) return (Quartz, quartz);
 
         // A word such as 'daily' is probably a macro without its '@'. Only 'weekly' means a different day in systemd.
         var word = text.ToLowerInvariant();
-        if (word != "weekly" && CronMacros.Words.Contains("@" + word)) return null;
-        return SystemdCalendar.From(text) is { } calendar ? (Systemd, calendar) : null;
+        if (word != "weekly" && CronMacros.Names.Contains("@" + word)) return null;
+        return SystemdCalendar.Translate(text) is { } calendar ? (Systemd, calendar) : null;
     }
 
     private static (string, Translation) FromAws(string name, string body, ZoneClock zone)
@@ -45,22 +45,22 @@ internal static partial class ForeignSchedules
         return name switch
         {
             "rate" => ("an AWS rate expression", FromRate(string.Join(' ', fields))),
-            "at" => ("an AWS one-time expression", Instants.TryParseNear(body.Trim() + "Z", out var local)
-                ? new Translation($"{OnceSchedule.Word} {Instants.Text(new DateTimeOffset(zone.FirstTickOf(local.UtcTicks), TimeSpan.Zero))}")
-                : Translation.None("expected a date and time, such as at(2027-01-08T06:00:00)")),
+            "at" => ("an AWS one-time expression", Instants.TryParseInSafeRange(body.Trim() + "Z", out var local)
+                ? new Translation($"{OnceSchedule.Keyword} {Instants.Text(new DateTimeOffset(zone.ToUtcTicks(local.UtcTicks), TimeSpan.Zero))}")
+                : Translation.Unsupported("expected a date and time, such as at(2027-01-08T06:00:00)")),
 
             // Systems Manager also takes a leading seconds field.
-            _ => (AwsCron, (fields.Length == 7 ? QuartzCron.From(fields) : QuartzCron.FromAws(fields))
-                ?? Translation.None("expected minute, hour, day of month, month, day of week and year, with '?' in one day field")),
+            _ => (AwsCron, (fields.Length == 7 ? QuartzCron.FromQuartz(fields) : QuartzCron.FromAws(fields))
+                ?? Translation.Unsupported("expected minute, hour, day of month, month, day of week and year, with '?' in one day field")),
         };
     }
 
     private static Translation FromRate(string rate) => Rate().Match(rate.ToLowerInvariant()) is { Success: true } shape
-        ? new Translation($"{EverySchedule.Word} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
+        ? new Translation($"{EverySchedule.Keyword} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
         {
             Remark = "The start differs: AWS counts from the schedule's creation, and Dcron from 1970 unless you add 'from DATE'",
         }
-        : Translation.None("expected a number of minutes, hours or days, such as rate(5 minutes)");
+        : Translation.Unsupported("expected a number of minutes, hours or days, such as rate(5 minutes)");
 
     // The prefix is the syntax of robfig/cron, as in Kubernetes and Dkron. There either day field may match, and the week ends on Saturday.
     private static Translation FromPrefixed(string zone, string rest)

@@ -6,23 +6,23 @@ namespace Dcron.Core.Schedules;
 /// <summary>Jenkins' <c>H(0-7)</c> and <c>H(0-29)/10</c>. Cronos reads only a plain <c>H</c>, so these become numbers first.</summary>
 internal static partial class HashRanges
 {
-    public static bool AreIn(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
+    public static bool OccurIn(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
 
     /// <summary>Replaces each hash range in the field with the job's values. Returns null if a range is invalid.</summary>
     /// <param name="position">The field's index, from 0 (second) to 5 (day of week).</param>
     public static string? Resolve(string field, int position, JobId job)
     {
         // Do not change this text: that would move the due times of stored jobs.
-        var hash = StableHash.Of($"{job}/H{position}");
-        var (_, first, last) = CronFields.Known[position];
-        var items = field.Split(',').Select(item => AreIn(item) ? Resolve(item, first, last, hash) : item).ToList();
+        var hash = StableHash.Compute($"{job}/H{position}");
+        var (_, first, last) = CronFields.FieldRanges[position];
+        var items = field.Split(',').Select(item => OccurIn(item) ? Resolve(item, first, last, hash) : item).ToList();
         return items.Contains(null) ? null : string.Join(',', items);
     }
 
     private static string? Resolve(string item, int first, int last, ulong hash)
     {
-        if (Shape().Match(item) is not { Success: true } shape) return null;
-        if (!CronValues.Number(shape.Groups["from"].Value, last, out var from) || !CronValues.Number(shape.Groups["to"].Value, last, out var to)) return null;
+        if (HashRangeRegex().Match(item) is not { Success: true } shape) return null;
+        if (!CronValues.TryParseValue(shape.Groups["from"].Value, last, out var from) || !CronValues.TryParseValue(shape.Groups["to"].Value, last, out var to)) return null;
         if (from < first || from > to || to > last) return null;
 
         var size = to - from + 1;
@@ -34,5 +34,5 @@ internal static partial class HashRanges
 
     [GeneratedRegex(
         @"^[Hh]\((?<from>\w+)-(?<to>\w+)\)(/(?<step>[0-9]{1,2}))?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, Timeout.Infinite)]
-    private static partial Regex Shape();
+    private static partial Regex HashRangeRegex();
 }

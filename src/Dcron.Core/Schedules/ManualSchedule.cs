@@ -3,7 +3,7 @@ namespace Dcron.Core.Schedules;
 /// <summary><c>@manually</c>: never due. The job runs only on request.</summary>
 public sealed class ManualSchedule : Schedule
 {
-    public const string Word = "@manually";
+    public const string Keyword = "@manually";
 
     internal ManualSchedule(string text, string? timeZone) : base(text, timeZone)
     {
@@ -17,7 +17,7 @@ public sealed class ManualSchedule : Schedule
 /// </summary>
 public sealed class ClusterStartSchedule : Schedule
 {
-    public const string Word = "@reboot";
+    public const string Keyword = "@reboot";
 
     internal ClusterStartSchedule(string text, string? timeZone) : base(text, timeZone)
     {

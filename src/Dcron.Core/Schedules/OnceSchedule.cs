@@ -3,7 +3,7 @@ namespace Dcron.Core.Schedules;
 /// <summary><c>@at 2026-12-24T18:00:00+01:00</c>: due once, at that instant.</summary>
 public sealed class OnceSchedule : Schedule
 {
-    public const string Word = "@at";
+    public const string Keyword = "@at";
     internal const string Example = "@at 2026-12-24T18:00:00+01:00";
 
     private OnceSchedule(string text, string? timeZone, DateTimeOffset at) : base(text, timeZone) => At = at;
@@ -13,12 +13,12 @@ public sealed class OnceSchedule : Schedule
 
     public override DateTimeOffset? Next(DateTimeOffset after) => At > after ? At : null;
 
-    internal static Schedule? Read(string text, string? timeZone, string argument, List<Problem> problems)
+    internal static Schedule? Parse(string text, string? timeZone, string argument, List<Problem> problems)
     {
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Word} must be followed by a timestamp", Example));
-        else if (!Instants.HasShape(argument))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is not an RFC 3339 timestamp with an offset or Z", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"{Keyword} must be followed by a timestamp", Example));
+        else if (!Instants.HasTimestampSyntax(argument))
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Keyword} is not an RFC 3339 timestamp with an offset or Z", Example));
         else if (!Instants.TryParse(argument, out var at))
             problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' specifies a date or time that does not exist", Example));
         else if (at.Ticks % TimeSpan.TicksPerSecond != 0)

@@ -10,30 +10,30 @@ internal static partial class QuartzCron
     private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
 
     /// <summary>Returns null if the fields do not look like an AWS expression.</summary>
-    public static Translation? FromAws(string[] fields) => fields.Length == 6 ? From(["0", .. fields]) : null;
+    public static Translation? FromAws(string[] fields) => fields.Length == 6 ? FromQuartz(["0", .. fields]) : null;
 
     /// <summary>Returns null if the fields do not look like a Quartz expression.</summary>
-    public static Translation? From(string[] fields)
+    public static Translation? FromQuartz(string[] fields)
     {
         if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?")) return null;
         var years = fields.Length == 7 ? fields[6] : "*";
-        if (!Years().IsMatch(years)) return null;
+        if (!YearsRegex().IsMatch(years)) return null;
 
-        var weekdays = fields[5].Split(',').Select(Weekdays).ToList();
+        var weekdays = fields[5].Split(',').Select(TranslateWeekdays).ToList();
         return weekdays.Contains(null)
-            ? Translation.None($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
-            : Translation.OfFields([.. fields[..5], string.Join(',', weekdays)]) with { Years = years };
+            ? Translation.Unsupported($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
+            : Translation.FromFields([.. fields[..5], string.Join(',', weekdays)]) with { Years = years };
     }
 
     // Translates to day names, which mean the same in every dialect.
-    private static string? Weekdays(string item)
+    private static string? TranslateWeekdays(string item)
     {
         if (item is "*" or "?") return item;
         if (item is "L" or "l") return Days[^1];
-        if (WeekdayItem().Match(item) is not { Success: true } shape) return null;
+        if (WeekdayItemRegex().Match(item) is not { Success: true } shape) return null;
 
         var (start, end) = (shape.Groups["from"].Value, shape.Groups["to"].Value);
-        if ((start is "*" or "" ? 1 : Day(start)) is not { } from || (end.Length == 0 ? Saturday : Day(end)) is not { } to) return null;
+        if ((start is "*" or "" ? 1 : ParseDay(start)) is not { } from || (end.Length == 0 ? Saturday : ParseDay(end)) is not { } to) return null;
         if (!shape.Groups["step"].Success) return Days[from - 1] + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
 
         // List the days explicitly, because Dcron's steps would continue to Sunday as 7.
@@ -41,7 +41,7 @@ internal static partial class QuartzCron
         return string.Join(',', Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7]));
     }
 
-    private static int? Day(string text)
+    private static int? ParseDay(string text)
     {
         if (text is [>= '1' and <= '7' and var digit]) return digit - '0';
         var index = Array.IndexOf(Days, text.ToUpperInvariant());
@@ -51,9 +51,9 @@ internal static partial class QuartzCron
     private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
 
     [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, Timeout.Infinite)]
-    private static partial Regex Years();
+    private static partial Regex YearsRegex();
 
     [GeneratedRegex(
         @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$", Options, Timeout.Infinite)]
-    private static partial Regex WeekdayItem();
+    private static partial Regex WeekdayItemRegex();
 }

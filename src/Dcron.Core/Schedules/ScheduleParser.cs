@@ -13,8 +13,8 @@ public static class ScheduleParser
     /// <summary>Bounds the work that one text can cause. No reasonable schedule is longer.</summary>
     internal const int MaxLength = 1000;
 
-    private static readonly string[] Words =
-        [.. CronMacros.Words, EverySchedule.Word, OnceSchedule.Word, ManualSchedule.Word, ClusterStartSchedule.Word];
+    private static readonly string[] Keywords =
+        [.. CronMacros.Names, EverySchedule.Keyword, OnceSchedule.Keyword, ManualSchedule.Keyword, ClusterStartSchedule.Keyword];
 
     /// <param name="timeZone">An IANA ID, or null for UTC.</param>
     /// <param name="job">The job, whose name determines the value of <c>H</c>.</param>
@@ -24,11 +24,11 @@ public static class ScheduleParser
         (schedule, problems) = (SharedSchedules.Find(text ?? "", timeZone), []);
         if (schedule is not null) return true;
         var found = new List<Problem>();
-        var zone = ZoneClock.Read(timeZone, found);
-        schedule = ReadAll((text ?? "").Trim(), new Context(timeZone?.Trim(), zone ?? ZoneClock.Utc, job), found);
+        var zone = ZoneClock.Resolve(timeZone, found);
+        schedule = ParseText((text ?? "").Trim(), new Context(timeZone?.Trim(), zone ?? ZoneClock.Utc, job), found);
         problems = found;
         if (found.Count > 0) schedule = null;
-        SharedSchedules.Offer(schedule);
+        SharedSchedules.AddIfShareable(schedule);
         return schedule is not null;
     }
 
@@ -36,7 +36,7 @@ public static class ScheduleParser
     public static Schedule Parse(string text, string? timeZone, JobId job) =>
         TryParse(text, timeZone, job, out var schedule, out var problems) ? schedule : throw new FormatException(string.Join("; ", problems));
 
-    private static Schedule? ReadAll(string text, Context context, List<Problem> problems)
+    private static Schedule? ParseText(string text, Context context, List<Problem> problems)
     {
         if (text.Length == 0)
             problems.Add(new Problem(Field, "is empty", CronSchedule.Example));
@@ -44,24 +44,24 @@ public static class ScheduleParser
             problems.Add(new Problem(Field, $"is longer than {MaxLength} characters", CronSchedule.Example));
         else if (text.Any(c => char.IsControl(c) && c != '\t'))
             problems.Add(new Problem(Field, "contains a control character or a line break", CronSchedule.Example));
-        else if (UnseenIn(text) is { } at)
+        else if (FindInvisibleCharacter(text) is { } at)
             problems.Add(new Problem(Field, $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
                 CronSchedule.Example));
         else if (text.Contains(UnionSchedule.Separator))
-            return ReadUnion(text, context, problems);
+            return ParseUnion(text, context, problems);
         else
-            return ReadOne(text, context, problems);
+            return ParsePart(text, context, problems);
         return null;
     }
 
-    private static Schedule? ReadUnion(string text, Context context, List<Problem> problems)
+    private static Schedule? ParseUnion(string text, Context context, List<Problem> problems)
     {
         var parts = ImmutableArray.CreateBuilder<Schedule>();
         foreach (var part in text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries))
         {
             if (part.Length == 0)
                 problems.Add(new Problem(Field, $"is missing a schedule on one side of '{UnionSchedule.Separator}'", "0 4 13 * * | 0 4 * * 5"));
-            else if (ReadOne(part, context, problems) is { } schedule)
+            else if (ParsePart(part, context, problems) is { } schedule)
                 parts.Add(schedule);
         }
 
@@ -70,34 +70,34 @@ public static class ScheduleParser
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
 
-    private static Schedule? ReadOne(string text, Context context, List<Problem> problems)
+    private static Schedule? ParsePart(string text, Context context, List<Problem> problems)
     {
-        if (!text.StartsWith('@')) return ReadCron(text, context, problems);
+        if (!text.StartsWith('@')) return ParseCron(text, context, problems);
 
         var end = text.IndexOfAny([' ', '\t']);
         var word = (end < 0 ? text : text[..end]).ToLowerInvariant();
         var argument = end < 0 ? "" : text[end..].Trim();
-        if (word is EverySchedule.Word) return EverySchedule.Read(text, argument, context, problems);
-        if (word is OnceSchedule.Word) return OnceSchedule.Read(text, context.TimeZone, argument, problems);
+        if (word is EverySchedule.Keyword) return EverySchedule.Parse(text, argument, context, problems);
+        if (word is OnceSchedule.Keyword) return OnceSchedule.Parse(text, context.TimeZone, argument, problems);
 
-        if (!Words.Contains(word))
-            problems.Add(new Problem(Field, $"{word} is not a known macro; {Meant(word)}", CronSchedule.Example));
+        if (!Keywords.Contains(word))
+            problems.Add(new Problem(Field, $"{word} is not a known macro; {SuggestMacro(word)}", CronSchedule.Example));
         else if (argument.Length > 0)
             problems.Add(new Problem(Field, $"{word} takes no argument, but is followed by '{argument}'", word));
-        else if (word is ManualSchedule.Word)
+        else if (word is ManualSchedule.Keyword)
             return new ManualSchedule(text, context.TimeZone);
-        else if (word is ClusterStartSchedule.Word)
+        else if (word is ClusterStartSchedule.Keyword)
             return new ClusterStartSchedule(text, context.TimeZone);
         else
-            return CronSchedule.Read(text, CronMacros.Meaning(word), context, problems);
+            return CronSchedule.Parse(text, CronMacros.Expand(word), context, problems);
         return null;
     }
 
     // Errors about single fields would mislead if the text is in another scheduler's syntax.
-    private static Schedule? ReadCron(string text, Context context, List<Problem> problems)
+    private static Schedule? ParseCron(string text, Context context, List<Problem> problems)
     {
         var before = problems.Count;
-        var schedule = CronSchedule.Read(text, text, context, problems);
+        var schedule = CronSchedule.Parse(text, text, context, problems);
         if (schedule is not null || ForeignSchedules.Explain(text, context) is not { } explanation) return schedule;
         problems.RemoveRange(before, problems.Count - before);
         problems.Add(new Problem(Field, explanation));
@@ -105,7 +105,7 @@ public static class ScheduleParser
     }
 
     // Text copied from a web page often contains no-break spaces.
-    private static int? UnseenIn(string text)
+    private static int? FindInvisibleCharacter(string text)
     {
         for (var at = 0; at < text.Length; at++)
             if (!char.IsAscii(text[at]) && IsInvisible(text[at])) return at;
@@ -116,8 +116,8 @@ public static class ScheduleParser
     private static bool IsInvisible(char c) =>
         char.IsWhiteSpace(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format || c is '\u034F' or (>= '\uFE00' and <= '\uFE0F');
 
-    private static string Meant(string word) =>
-        NearestWord.Of(word, Words) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Words)}";
+    private static string SuggestMacro(string word) =>
+        NearestWord.Find(word, Keywords) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Keywords)}";
 
     /// <summary>The inputs shared by all parts of a schedule.</summary>
     internal readonly record struct Context(string? TimeZone, ZoneClock Zone, JobId Job);

@@ -6,25 +6,25 @@ namespace Dcron.Core.Schedules;
 public static class ScheduleWords
 {
     /// <summary>The description begins in lower case and omits the time zone.</summary>
-    public static string Of(Schedule schedule) => schedule switch
+    public static string Describe(Schedule schedule) => schedule switch
     {
-        UnionSchedule union => string.Join("; and ", union.Parts.Select(Of)),
-        EverySchedule every => "every " + Length(every.Period),
-        AnchoredSchedule anchored => $"every {Length(anchored.Period)} from {Moment(anchored.LocalStart)}",
+        UnionSchedule union => string.Join("; and ", union.Parts.Select(Describe)),
+        EverySchedule every => "every " + FormatPeriod(every.Period),
+        AnchoredSchedule anchored => $"every {FormatPeriod(anchored.Period)} from {FormatDateTime(anchored.LocalStart)}",
         OnceSchedule once => once.At.ToString("'once, on' d MMMM yyyy 'at' HH:mm:ss 'UTC'", CultureInfo.InvariantCulture),
         ManualSchedule => "manual runs only",
         ClusterStartSchedule => "when the cluster starts",
-        AfterSchedule after => Of(after),
-        CronSchedule cron => CronWords.Of(cron.Expression),
+        AfterSchedule after => DescribeDependencies(after),
+        CronSchedule cron => CronWords.Describe(cron.Expression),
         _ => schedule.Text,
     };
 
     /// <summary>The time zone of the times in the description. Null if it has no times or names the zone itself.</summary>
     public static string? ZoneOf(Schedule schedule) => schedule is CronSchedule or UnionSchedule or AnchoredSchedule ? schedule.TimeZone ?? "UTC" : null;
 
-    private static string Of(AfterSchedule after)
+    private static string DescribeDependencies(AfterSchedule after)
     {
-        var jobs = List([.. after.Jobs.Select(j => j.Value)], after.Join == AfterJoin.Any ? "or" : "and");
+        var jobs = JoinList([.. after.Jobs.Select(j => j.Value)], after.Join == AfterJoin.Any ? "or" : "and");
         return after.On switch
         {
             AfterOn.Success => $"after {jobs}",
@@ -35,21 +35,21 @@ public static class ScheduleWords
     }
 
     /// <summary><c>a</c>, <c>a and b</c>, <c>a, b and c</c>.</summary>
-    internal static string List(IReadOnlyList<string> items, string last = "and") =>
+    internal static string JoinList(IReadOnlyList<string> items, string last = "and") =>
         items.Count == 1 ? items[0] : $"{string.Join(", ", items.SkipLast(1))} {last} {items[^1]}";
 
     /// <summary><c>minute</c>, <c>15 minutes</c>.</summary>
-    internal static string Many(long count, string unit) => count == 1 ? unit : string.Create(CultureInfo.InvariantCulture, $"{count} {unit}s");
+    internal static string Pluralize(long count, string unit) => count == 1 ? unit : string.Create(CultureInfo.InvariantCulture, $"{count} {unit}s");
 
-    private static string Moment(DateTime at) =>
+    private static string FormatDateTime(DateTime at) =>
         at.ToString(at.Second == 0 ? "d MMMM yyyy 'at' HH:mm" : "d MMMM yyyy 'at' HH:mm:ss", CultureInfo.InvariantCulture);
 
-    private static string Length(TimeSpan period)
+    private static string FormatPeriod(TimeSpan period)
     {
         (long Seconds, string Name)[] units = [(86400, "day"), (3600, "hour"), (60, "minute"), (1, "second")];
         var seconds = (long)period.TotalSeconds;
         foreach (var (size, name) in units)
-            if (seconds % size == 0) return seconds / size < 100 || size == 86400 ? Many(seconds / size, name) : DurationText.Format(period);
+            if (seconds % size == 0) return seconds / size < 100 || size == 86400 ? Pluralize(seconds / size, name) : DurationText.Format(period);
         return DurationText.Format(period);
     }
 }

@@ -20,20 +20,20 @@ internal static partial class SystemdCalendar
     };
 
     /// <summary>Returns null if the text is not a calendar event.</summary>
-    public static Translation? From(string text)
+    public static Translation? Translate(string text)
     {
         var words = new Queue<string>(CronFields.Split(text).Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word));
-        var (weekdays, date, time) = (Take(Weekdays()), Take(Date()), Take(Time()));
+        var (weekdays, date, time) = (TakeIfMatches(WeekdaysRegex()), TakeIfMatches(DateRegex()), TakeIfMatches(TimeRegex()));
         if (words.Count > 1 || (weekdays ?? date ?? time) is null) return null;
-        if (words.TryDequeue(out var zone) && ZoneClock.Read(zone, []) is null) return null;
+        if (words.TryDequeue(out var zone) && ZoneClock.Resolve(zone, []) is null) return null;
 
-        var weekday = weekdays is null ? "*" : Name().Replace(weekdays.Value.TrimEnd(','), name => name.Value[..3].ToUpperInvariant());
-        var day = Field(date, "day", "*");
+        var weekday = weekdays is null ? "*" : DayNameRegex().Replace(weekdays.Value.TrimEnd(','), name => name.Value[..3].ToUpperInvariant());
+        var day = TranslateField(date, "day", "*");
         if (date?.Groups["fromEnd"].Success == true)
         {
             if (day == "7/1" && weekday.Length == 3) (day, weekday) = ("*", weekday + "L");
             else if (int.TryParse(day, NumberStyles.None, CultureInfo.InvariantCulture, out var back) && back > 0) day = back == 1 ? "L" : $"L-{back - 1}";
-            else return Translation.None("Dcron counts only a single day back from the end of the month");
+            else return Translation.Unsupported("Dcron counts only a single day back from the end of the month");
         }
         else if (weekday.Length == 3 && Array.IndexOf(["1-7", "8-14", "15-21", "22-28"], day) is >= 0 and var week)
         {
@@ -41,21 +41,21 @@ internal static partial class SystemdCalendar
         }
 
         string[] fields =
-            [Field(time, "second", "0"), Field(time, "minute", "0"), Field(time, "hour", "0"), day, Field(date, "month", "*"), Range(weekday)];
-        return Translation.OfFields(fields) with
+            [TranslateField(time, "second", "0"), TranslateField(time, "minute", "0"), TranslateField(time, "hour", "0"), day, TranslateField(date, "month", "*"), TranslateRanges(weekday)];
+        return Translation.FromFields(fields) with
         {
             TimeZone = zone,
-            Years = ShortYear().Replace(Range(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*"), FullYear),
+            Years = ShortYearRegex().Replace(TranslateRanges(date?.Groups["year"].Value is { Length: > 0 } year ? year : "*"), FullYear),
             Remark = text.StartsWith("weekly", StringComparison.OrdinalIgnoreCase) ? "Dcron's @weekly runs on Sundays" : null,
         };
 
-        Match? Take(Regex shape) => words.TryPeek(out var word) && shape.IsMatch(word) ? shape.Match(words.Dequeue()) : null;
+        Match? TakeIfMatches(Regex shape) => words.TryPeek(out var word) && shape.IsMatch(word) ? shape.Match(words.Dequeue()) : null;
     }
 
-    private static string Field(Match? part, string name, string otherwise) =>
-        part?.Groups[name] is { Success: true } group ? LeadingZeros().Replace(Range(group.Value), "") : otherwise;
+    private static string TranslateField(Match? part, string name, string otherwise) =>
+        part?.Groups[name] is { Success: true } group ? LeadingZerosRegex().Replace(TranslateRanges(group.Value), "") : otherwise;
 
-    private static string Range(string field) => field.Replace("..", "-", StringComparison.Ordinal);
+    private static string TranslateRanges(string field) => field.Replace("..", "-", StringComparison.Ordinal);
 
     private static string FullYear(Match year) => (year.Value[0] < '7' ? "20" : "19") + year.Value;
 
@@ -64,20 +64,20 @@ internal static partial class SystemdCalendar
     private const string Values = "[0-9*][0-9.,/]*";
 
     [GeneratedRegex($@"^{Day}((,|-|\.\.){Day})*,?$", Options, Timeout.Infinite)]
-    private static partial Regex Weekdays();
+    private static partial Regex WeekdaysRegex();
 
     [GeneratedRegex($"^((?<year>{Values})-)?(?<month>{Values})(-|(?<fromEnd>~))(?<day>{Values})$", Options, Timeout.Infinite)]
-    private static partial Regex Date();
+    private static partial Regex DateRegex();
 
     [GeneratedRegex($"^(?<hour>{Values}):(?<minute>{Values})(:(?<second>{Values}))?$", Options, Timeout.Infinite)]
-    private static partial Regex Time();
+    private static partial Regex TimeRegex();
 
     [GeneratedRegex("[a-z]{3,}", Options, Timeout.Infinite)]
-    private static partial Regex Name();
+    private static partial Regex DayNameRegex();
 
     [GeneratedRegex("(?<![0-9.])0+(?=[0-9])", Options, Timeout.Infinite)]
-    private static partial Regex LeadingZeros();
+    private static partial Regex LeadingZerosRegex();
 
     [GeneratedRegex("(?<![0-9/])[0-9]{2}(?![0-9])", Options, Timeout.Infinite)]
-    private static partial Regex ShortYear();
+    private static partial Regex ShortYearRegex();
 }

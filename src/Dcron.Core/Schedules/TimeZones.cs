@@ -9,28 +9,28 @@ public static class TimeZones
 {
     // Loaded lazily, so that the CLI starts fast.
     private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
-        [.. (OperatingSystem.IsWindows() ? Carried.Ids : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)).Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)]);
+        [.. (OperatingSystem.IsWindows() ? BundledZones.Ids : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)).Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)]);
 
-    private static readonly ConcurrentDictionary<string, TimeZoneInfo> Renamed = new();
+    private static readonly ConcurrentDictionary<string, TimeZoneInfo> RenamedWindowsZones = new();
 
     /// <summary>All available zone IDs, sorted.</summary>
     public static IReadOnlyList<string> Ids => AllIds.Value;
 
-    private static IDateTimeZoneProvider Carried => DateTimeZoneProviders.Tzdb;
+    private static IDateTimeZoneProvider BundledZones => DateTimeZoneProviders.Tzdb;
 
     /// <summary>The zone for displaying times, or null if the name is unknown.</summary>
-    public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? OnWindows(id) : OfSystem(id);
+    public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? FindOnWindows(id) : FindSystemZone(id);
 
     /// <summary>The IANA name of a Windows time zone, or null if it has none.</summary>
-    public static string? OfWindows(string id) => TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
+    public static string? WindowsToIana(string id) => TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
 
     /// <summary>A function from an instant to the zone's UTC offset, both in ticks. Null if no zone has exactly that name.</summary>
-    internal static Func<long, long>? OffsetsOf(string id) => OperatingSystem.IsWindows() ? CarriedOffsetsOf(id) : SystemOffsetsOf(id);
+    internal static Func<long, long>? OffsetsOf(string id) => OperatingSystem.IsWindows() ? BundledOffsetsOf(id) : SystemOffsetsOf(id);
 
-    internal static Func<long, long>? CarriedOffsetsOf(string id)
+    internal static Func<long, long>? BundledOffsetsOf(string id)
     {
-        if (!Carried.Ids.Contains(id)) return null;
-        var zone = Carried[id];
+        if (!BundledZones.Ids.Contains(id)) return null;
+        var zone = BundledZones[id];
         return utcTicks => zone.GetUtcOffset(Instant.FromUnixTimeTicks(utcTicks - DateTime.UnixEpoch.Ticks)).Ticks;
     }
 
@@ -41,11 +41,11 @@ public static class TimeZones
         return utcTicks => zone.GetUtcOffset(new DateTime(utcTicks, DateTimeKind.Utc)).Ticks;
     }
 
-    private static TimeZoneInfo? OfSystem(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
+    private static TimeZoneInfo? FindSystemZone(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
 
     // The zone keeps the requested IANA name, because that name is displayed.
-    private static TimeZoneInfo? OnWindows(string id) =>
-        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name) && OfSystem(name) is { } zone
-            ? Renamed.GetOrAdd(id, _ => TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules()))
-            : OfSystem(id);
+    private static TimeZoneInfo? FindOnWindows(string id) =>
+        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name) && FindSystemZone(name) is { } zone
+            ? RenamedWindowsZones.GetOrAdd(id, _ => TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules()))
+            : FindSystemZone(id);
 }

@@ -14,12 +14,12 @@ internal sealed record Translation(string? Text)
 
     public string? Remark { get; init; }
 
-    public static Translation None(string why) => new(Text: null) { Remark = why };
+    public static Translation Unsupported(string why) => new(Text: null) { Remark = why };
 
     /// <param name="fields">Six, with seconds first.</param>
-    public static Translation OfFields(string[] fields)
+    public static Translation FromFields(string[] fields)
     {
-        var spelled = fields.Select((field, i) => field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => Spell(item, i)))).ToList();
+        var spelled = fields.Select((field, i) => field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => NormalizeStep(item, i)))).ToList();
         return new Translation(string.Join(' ', spelled.Skip(spelled[0] == "0" ? 1 : 0)));
     }
 
@@ -44,21 +44,21 @@ internal sealed record Translation(string? Text)
                 return false;
             }
 
-            var zone = ZoneClock.Read(schedule.TimeZone, [])!;
-            fields.AddRange([$"startsAt: {NewYear(first, zone)}", $"expiresAt: {NewYear(last + 1, zone)}"]);
+            var zone = ZoneClock.Resolve(schedule.TimeZone, [])!;
+            fields.AddRange([$"startsAt: {FormatYearStart(first, zone)}", $"expiresAt: {FormatYearStart(last + 1, zone)}"]);
         }
 
         // The description of a hash range depends on the job's name, which a warning does not know.
-        var words = HashRanges.AreIn(Text) ? "" : $" ({ScheduleWords.Of(schedule).TrimEnd(',')})";
-        advice = $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.List(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
+        var words = HashRanges.OccurIn(Text) ? "" : $" ({ScheduleWords.Describe(schedule).TrimEnd(',')})";
+        advice = $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.JoinList(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
         return true;
     }
 
     // Cronos needs a start before a step, and rejects a step beyond the field's range, as in 0/60. A crontab also needs an end.
-    private static string Spell(string item, int position)
+    private static string NormalizeStep(string item, int position)
     {
         if (item.Split('/') is not [var range, var by] || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return item;
-        var (_, first, last) = CronFields.Known[position];
+        var (_, first, last) = CronFields.FieldRanges[position];
         if (range.Length == 0) range = "*";
         if (step > last) return range == "*" ? $"{first}" : range.Split('-')[0];
         if (position < 5 && int.TryParse(range, NumberStyles.None, CultureInfo.InvariantCulture, out var start))
@@ -72,6 +72,6 @@ internal sealed record Translation(string? Text)
         return ends.Count <= 2 && ends[0] >= 1970 && ends[0] <= ends[^1] && ends[^1] < 9000 ? (ends[0], ends[^1]) : null;
     }
 
-    private static string NewYear(int year, ZoneClock zone) =>
-        Instants.Text(new DateTimeOffset(zone.FirstTickOf(new DateTime(year, 1, 1).Ticks), TimeSpan.Zero));
+    private static string FormatYearStart(int year, ZoneClock zone) =>
+        Instants.Text(new DateTimeOffset(zone.ToUtcTicks(new DateTime(year, 1, 1).Ticks), TimeSpan.Zero));
 }

@@ -11,69 +11,69 @@ internal sealed class ZoneClock
 
     public static readonly ZoneClock Utc = new(_ => 0);
 
-    private static readonly ConcurrentDictionary<string, ZoneClock> Known = new();
+    private static readonly ConcurrentDictionary<string, ZoneClock> Cache = new();
 
     private readonly Func<long, long> offsetAt;
-    private readonly ConcurrentDictionary<int, Stretch[]> years = new();
-    private Stretch latest;
+    private readonly ConcurrentDictionary<int, OffsetPeriod[]> years = new();
+    private OffsetPeriod lastUsed;
 
     private ZoneClock(Func<long, long> offsetAt)
     {
         this.offsetAt = offsetAt;
-        this.latest = new Stretch(0, 0, 0, 0);
+        this.lastUsed = new OffsetPeriod(0, 0, 0, 0);
     }
 
     public bool IsUtc => ReferenceEquals(this, Utc);
 
     /// <summary>Returns null and adds a problem if the zone is unavailable.</summary>
     /// <param name="id">An IANA ID, or null for UTC.</param>
-    public static ZoneClock? Read(string? id, List<Problem> problems)
+    public static ZoneClock? Resolve(string? id, List<Problem> problems)
     {
         if (id is null) return Utc;
         id = id.Trim();
         if (TryFind(id, out var zone)) return zone;
-        problems.Add(ZoneNames.Unknown(id));
+        problems.Add(ZoneNames.DescribeUnknown(id));
         return null;
     }
 
     /// <summary>The period that contains this instant.</summary>
-    public Stretch StretchAt(long utcTicks)
+    public OffsetPeriod GetPeriodAt(long utcTicks)
     {
-        var asked = Volatile.Read(ref latest);
-        return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindStretch(utcTicks);
+        var asked = Volatile.Read(ref lastUsed);
+        return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindPeriod(utcTicks);
     }
 
     // A separate method, so that the caller does not allocate the closure on every call.
-    private Stretch FindStretch(long utcTicks)
+    private OffsetPeriod FindPeriod(long utcTicks)
     {
         var year = new DateTime(Math.Clamp(utcTicks, 0, LastTick)).Year;
-        var stretches = years.GetOrAdd(year, StretchesOf);
+        var stretches = years.GetOrAdd(year, ComputePeriods);
         var found = Array.FindLast(stretches, stretch => stretch.Start <= utcTicks) ?? stretches[0];
-        Volatile.Write(ref latest, found);
+        Volatile.Write(ref lastUsed, found);
         return found;
     }
 
     /// <summary>The first UTC instant with this local time. If a clock change skips that time, the instant after the gap.</summary>
-    public long FirstTickOf(long localTicks)
+    public long ToUtcTicks(long localTicks)
     {
         // No zone is further from UTC than this.
-        var stretch = StretchAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
-        while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick) stretch = StretchAt(stretch.End);
+        var stretch = GetPeriodAt(Math.Max(localTicks - (2 * TimeSpan.TicksPerDay), 0));
+        while (localTicks >= stretch.End + stretch.Offset && stretch.End < LastTick) stretch = GetPeriodAt(stretch.End);
         return Math.Max(localTicks - stretch.Offset, stretch.Start);
     }
 
     private static bool TryFind(string id, [NotNullWhen(true)] out ZoneClock? zone)
     {
-        if (Known.TryGetValue(id, out zone)) return true;
+        if (Cache.TryGetValue(id, out zone)) return true;
         if (!ZoneNames.IsIana(id)) return false;
         if (id is "UTC" or "Etc/UTC") zone = Utc;
         else if (TimeZones.OffsetsOf(id) is { } offsets) zone = new ZoneClock(offsets);
         else return false;
-        zone = Known.GetOrAdd(id, zone);
+        zone = Cache.GetOrAdd(id, zone);
         return true;
     }
 
-    private Stretch[] StretchesOf(int year)
+    private OffsetPeriod[] ComputePeriods(int year)
     {
         var start = new DateTime(year, 1, 1).Ticks;
         var end = year >= new DateTime(LastTick).Year ? LastTick : new DateTime(year + 1, 1, 1).Ticks;
@@ -84,22 +84,22 @@ internal sealed class ZoneClock
         for (var day = from; day < end; day += TimeSpan.TicksPerDay)
         {
             var next = Math.Min(day + TimeSpan.TicksPerDay, end - 1);
-            if (OffsetAt(day) != OffsetAt(next)) changes.Add((ChangeBetween(day, next), OffsetAt(day), OffsetAt(next)));
+            if (OffsetAt(day) != OffsetAt(next)) changes.Add((FindTransition(day, next), OffsetAt(day), OffsetAt(next)));
         }
 
-        var stretches = new List<Stretch>();
+        var stretches = new List<OffsetPeriod>();
         var repeats = 0L;
         foreach (var (at, before, after) in changes)
         {
-            if (at > start) stretches.Add(new Stretch(stretches.Count == 0 ? start : stretches[^1].End, at, before, repeats));
+            if (at > start) stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, at, before, repeats));
             repeats = after < before ? at + before : 0;
         }
 
-        stretches.Add(new Stretch(stretches.Count == 0 ? start : stretches[^1].End, end, OffsetAt(end - 1), repeats));
+        stretches.Add(new OffsetPeriod(stretches.Count == 0 ? start : stretches[^1].End, end, OffsetAt(end - 1), repeats));
         return [.. stretches];
     }
 
-    private long ChangeBetween(long low, long high)
+    private long FindTransition(long low, long high)
     {
         var before = OffsetAt(low);
         while (high - low > TimeSpan.TicksPerSecond)
@@ -116,5 +116,5 @@ internal sealed class ZoneClock
 
     /// <summary>A period with a constant offset, also split at each new year. All values are in ticks.</summary>
     /// <param name="RepeatsUntil">The local time until which the clock repeats times from before this period, or 0 if it repeats none.</param>
-    public sealed record Stretch(long Start, long End, long Offset, long RepeatsUntil);
+    public sealed record OffsetPeriod(long Start, long End, long Offset, long RepeatsUntil);
 }

@@ -11,13 +11,13 @@ public sealed class CertificateAuthority
     /// <summary>The default lifetime of a node certificate.</summary>
     public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
 
-    private const int Years = 30;
+    private const int CaLifetimeYears = 30;
 
     // Each predecessor adds a kilobyte to every certificate.
-    private const int MostPredecessors = 8;
+    private const int MaxPredecessors = 8;
 
     // Certificates are backdated by this much to tolerate clock skew.
-    private static readonly TimeSpan Backdated = TimeSpan.FromDays(1);
+    private static readonly TimeSpan BackdatePeriod = TimeSpan.FromDays(1);
 
     private readonly string key;
 
@@ -29,47 +29,47 @@ public sealed class CertificateAuthority
     /// <summary>The CA certificate, without the private key.</summary>
     public X509Certificate2 Certificate => lineage[0];
 
-    public string Fingerprint => Fingerprints.Of(Certificate);
+    public string Fingerprint => Fingerprints.Compute(Certificate);
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
     /// <summary>Whether an issued certificate has less than a third of its lifetime left, or was issued by a clock that was ahead.</summary>
-    public static bool IsDue(X509Certificate2 issued, DateTimeOffset now) =>
-        now < Chains.StartOf(issued) || Chains.EndOf(issued) - now < (Chains.EndOf(issued) - Chains.StartOf(issued) - Backdated) / 3;
+    public static bool NeedsRenewal(X509Certificate2 issued, DateTimeOffset now) =>
+        now < Chains.ValidFrom(issued) || Chains.ValidUntil(issued) - now < (Chains.ValidUntil(issued) - Chains.ValidFrom(issued) - BackdatePeriod) / 3;
 
     /// <param name="name">A display name for the certificate's subject.</param>
     public static CertificateAuthority Create(string name, DateTimeOffset now)
     {
         using var key = NewKey();
-        var request = RequestOfAuthority(Named($"{name} {Fingerprints.Of(key.ExportSubjectPublicKeyInfo())}"), new PublicKey(key));
-        var signed = request.Create(request.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now - Backdated, now.AddYears(Years), Serial());
+        var request = CreateCaRequest(CreateSubjectName($"{name} {Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())}"), new PublicKey(key));
+        var signed = request.Create(request.SubjectName, X509SignatureGenerator.CreateForECDsa(key), now - BackdatePeriod, now.AddYears(CaLifetimeYears), NewSerialNumber());
         return new CertificateAuthority([signed], key);
     }
 
     /// <exception cref="CryptographicException">The text is not in the format of <see cref="ToPem"/>.</exception>
     public static CertificateAuthority FromPem(string text)
     {
-        using var key = Pem.Key(text);
-        return Pem.Certificates(text) is [var own, ..] lineage && Fingerprints.Of(own) == Fingerprints.Of(key.ExportSubjectPublicKeyInfo())
+        using var key = Pem.ReadPrivateKey(text);
+        return Pem.ReadCertificates(text) is [var own, ..] lineage && Fingerprints.Compute(own) == Fingerprints.Compute(key.ExportSubjectPublicKeyInfo())
             ? new CertificateAuthority(lineage, key)
             : throw new CryptographicException("The private key does not match the certificate.");
     }
 
     /// <summary>Exports the certificates and the private key.</summary>
-    public string ToPem() => $"{Pem.Of(lineage)}{key}\n";
+    public string ToPem() => $"{Pem.Export(lineage)}{key}\n";
 
     /// <summary>Creates a new CA cross-signed by this one, so that tokens with this CA's fingerprint keep working.</summary>
-    public CertificateAuthority Successor(string name, DateTimeOffset now)
+    public CertificateAuthority CreateSuccessor(string name, DateTimeOffset now)
     {
         var next = Create(name, now);
-        var vouched = Sign(RequestOfAuthority(next.Certificate.SubjectName, next.Certificate.PublicKey), now, now.AddYears(Years));
-        using var nextKey = Pem.Key(next.key);
-        return new CertificateAuthority([next.Certificate, vouched, .. lineage.Take(2 * MostPredecessors - 1)], nextKey);
+        var vouched = Sign(CreateCaRequest(next.Certificate.SubjectName, next.Certificate.PublicKey), now, now.AddYears(CaLifetimeYears));
+        using var nextKey = Pem.ReadPrivateKey(next.key);
+        return new CertificateAuthority([next.Certificate, vouched, .. lineage.Take(2 * MaxPredecessors - 1)], nextKey);
     }
 
     /// <summary>Issues a certificate for server and client authentication, which also covers the loopback addresses.</summary>
     /// <param name="hosts">Host names and IP addresses.</param>
-    public X509Certificate2 Issue(PublicKey of, NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
+    public X509Certificate2 Issue(PublicKey publicKey, NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         var names = new SubjectAlternativeNameBuilder();
         // Nodes with a shared certificate are only clients, so it must not be valid for any host.
@@ -80,32 +80,32 @@ public sealed class CertificateAuthority
         }
 
         names.AddUri(new Uri(identity.ToString()));
-        var request = new CertificateRequest(Named(identity.Name), of, HashAlgorithmName.SHA256);
+        var request = new CertificateRequest(CreateSubjectName(identity.Name), publicKey, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(names.Build());
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForEndEntity(critical: true));
         request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
-        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([Chains.ServerUse, Chains.ClientUse], critical: false));
-        request.CertificateExtensions.Add(Chains.Carrying(lineage));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([Chains.ServerAuthOid, Chains.ClientAuthOid], critical: false));
+        request.CertificateExtensions.Add(Chains.EmbedIssuers(lineage));
         return Sign(request, now, now + lifetime);
     }
 
-    /// <summary>Issues a certificate for a new key, and returns both in the format of <see cref="Pem.WithKey"/>.</summary>
+    /// <summary>Issues a certificate for a new key, and returns both in the format of <see cref="Pem.ReadCertificateWithKey"/>.</summary>
     public string IssuePem(NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         using var own = NewKey();
         using var certificate = Issue(new PublicKey(own), identity, hosts, now, lifetime);
-        return Pem.Of(certificate, own);
+        return Pem.ExportWithKey(certificate, own);
     }
 
     private X509Certificate2 Sign(CertificateRequest request, DateTimeOffset now, DateTimeOffset until)
     {
-        using var signing = Pem.Key(key);
+        using var signing = Pem.ReadPrivateKey(key);
         request.CertificateExtensions.Add(
             X509AuthorityKeyIdentifierExtension.CreateFromCertificate(Certificate, includeKeyIdentifier: true, includeIssuerAndSerial: false));
-        return request.Create(Certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(signing), now - Backdated, until, Serial());
+        return request.Create(Certificate.SubjectName, X509SignatureGenerator.CreateForECDsa(signing), now - BackdatePeriod, until, NewSerialNumber());
     }
 
-    private static CertificateRequest RequestOfAuthority(X500DistinguishedName name, PublicKey key)
+    private static CertificateRequest CreateCaRequest(X500DistinguishedName name, PublicKey key)
     {
         var request = new CertificateRequest(name, key, HashAlgorithmName.SHA256);
         request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority());
@@ -114,12 +114,12 @@ public sealed class CertificateAuthority
         return request;
     }
 
-    private static X500DistinguishedName Named(string name)
+    private static X500DistinguishedName CreateSubjectName(string name)
     {
         var builder = new X500DistinguishedNameBuilder();
         builder.AddCommonName(name);
         return builder.Build();
     }
 
-    private static byte[] Serial() => [0x40, .. RandomNumberGenerator.GetBytes(15)];
+    private static byte[] NewSerialNumber() => [0x40, .. RandomNumberGenerator.GetBytes(15)];
 }

@@ -6,26 +6,26 @@ namespace Dcron.Core.Trust;
 /// <summary>Validates certificate chains. It downloads nothing and ignores the machine's trust store.</summary>
 public static class Chains
 {
-    public static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
-    public static readonly Oid ClientUse = new("1.3.6.1.5.5.7.3.2");
+    public static readonly Oid ServerAuthOid = new("1.3.6.1.5.5.7.3.1");
+    public static readonly Oid ClientAuthOid = new("1.3.6.1.5.5.7.3.2");
 
-    private const string Inline = "data:application/pkix-cert;base64,";
+    private const string DataUriPrefix = "data:application/pkix-cert;base64,";
 
     /// <summary>Returns why the certificate is not trusted, as a clause, or null if it is trusted.</summary>
-    /// <param name="between">Intermediate certificates, which are not trusted by themselves.</param>
+    /// <param name="intermediates">Intermediate certificates, which are not trusted by themselves.</param>
     /// <param name="now">Null skips the validity period check.</param>
-    public static string? Problem(X509Certificate2 certificate, IEnumerable<X509Certificate2> roots, IEnumerable<X509Certificate2> between, DateTimeOffset? now)
+    public static string? Validate(X509Certificate2 certificate, IEnumerable<X509Certificate2> roots, IEnumerable<X509Certificate2> intermediates, DateTimeOffset? now)
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
         (policy.TrustMode, policy.RevocationMode, policy.DisableCertificateDownloads) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck, true);
         (policy.VerificationFlags, policy.VerificationTime) = (X509VerificationFlags.IgnoreNotTimeValid, now?.UtcDateTime ?? certificate.NotAfter);
         policy.CustomTrustStore.AddRange(roots.ToArray());
-        policy.ExtraStore.AddRange(between.Where(c => !IsRoot(c)).ToArray());
+        policy.ExtraStore.AddRange(intermediates.Where(c => !IsRoot(c)).ToArray());
         try
         {
             if (!chain.Build(certificate)) return $"its certificate was issued by an untrusted CA ({IssuerOf(certificate)})";
-            return now is { } at ? chain.ChainElements.Select(link => OutOfDate(link.Certificate, at)).FirstOrDefault(said => said is not null) : null;
+            return now is { } at ? chain.ChainElements.Select(link => CheckValidityPeriod(link.Certificate, at)).FirstOrDefault(said => said is not null) : null;
         }
         catch (CryptographicException)
         {
@@ -34,14 +34,14 @@ public static class Chains
     }
 
     /// <summary>Validates a node's certificate and roles for a client that knows only the CA fingerprint from a token.</summary>
-    public static string? Problem(X509Certificate2 certificate, string fingerprint, IEnumerable<string> roles, DateTimeOffset? now)
+    public static string? ValidateByFingerprint(X509Certificate2 certificate, string fingerprint, IEnumerable<string> roles, DateTimeOffset? now)
     {
-        var carried = CarriedBy(certificate);
-        var roots = carried.Where(c => IsRoot(c) && Fingerprints.Of(c) == fingerprint).ToList();
+        var carried = GetEmbeddedIssuers(certificate);
+        var roots = carried.Where(c => IsRoot(c) && Fingerprints.Compute(c) == fingerprint).ToList();
         if (roots.Count == 0)
             return $"its certificate was issued by {IssuerOf(certificate)}, but the token belongs to another cluster, whose CA is {fingerprint}";
-        if (Problem(certificate, roots, carried, now) is { } problem) return problem;
-        return roles.Except(NodeIdentity.Of(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"the node does not have the {lacking} role" : null;
+        if (Validate(certificate, roots, carried, now) is { } problem) return problem;
+        return roles.Except(NodeIdentity.FromCertificate(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"the node does not have the {lacking} role" : null;
     }
 
     public static bool IsRoot(X509Certificate2 certificate) => certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
@@ -52,23 +52,23 @@ public static class Chains
     /// <summary>The subject's common name, sanitized for logging.</summary>
     public static string NameOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
 
-    public static DateTimeOffset StartOf(X509Certificate2 certificate) => new(certificate.NotBefore.ToUniversalTime());
+    public static DateTimeOffset ValidFrom(X509Certificate2 certificate) => new(certificate.NotBefore.ToUniversalTime());
 
-    public static DateTimeOffset EndOf(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
+    public static DateTimeOffset ValidUntil(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
 
     /// <summary>Returns why the certificate is expired or not yet valid, as a clause, or null if it is current.</summary>
-    public static string? OutOfDate(X509Certificate2 certificate, DateTimeOffset now)
+    public static string? CheckValidityPeriod(X509Certificate2 certificate, DateTimeOffset now)
     {
-        var start = StartOf(certificate);
-        var wrong = now > EndOf(certificate) ? $"expired at {EndOf(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
+        var start = ValidFrom(certificate);
+        var wrong = now > ValidUntil(certificate) ? $"expired at {ValidUntil(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
         return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
     }
 
     // A TLS server does not send its root, and a fingerprint is not a key. So a certificate embeds its issuers in the extension that normally links to them.
-    internal static X509Extension Carrying(IEnumerable<X509Certificate2> issuers) =>
-        new X509AuthorityInformationAccessExtension(ocspUris: null, issuers.Select(c => Inline + Convert.ToBase64String(c.RawData)));
+    internal static X509Extension EmbedIssuers(IEnumerable<X509Certificate2> issuers) =>
+        new X509AuthorityInformationAccessExtension(ocspUris: null, issuers.Select(c => DataUriPrefix + Convert.ToBase64String(c.RawData)));
 
-    private static List<X509Certificate2> CarriedBy(X509Certificate2 certificate)
+    private static List<X509Certificate2> GetEmbeddedIssuers(X509Certificate2 certificate)
     {
         try
         {
@@ -76,8 +76,8 @@ public static class Chains
             [
                 .. from extension in certificate.Extensions.OfType<X509AuthorityInformationAccessExtension>()
                    from uri in extension.EnumerateCAIssuersUris()
-                   where uri.StartsWith(Inline, StringComparison.Ordinal)
-                   select X509CertificateLoader.LoadCertificate(Convert.FromBase64String(uri[Inline.Length..])),
+                   where uri.StartsWith(DataUriPrefix, StringComparison.Ordinal)
+                   select X509CertificateLoader.LoadCertificate(Convert.FromBase64String(uri[DataUriPrefix.Length..])),
             ];
         }
         catch (Exception e) when (e is CryptographicException or FormatException)

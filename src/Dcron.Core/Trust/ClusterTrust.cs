@@ -18,16 +18,16 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
 
     public bool HasAuthority() => Authority.Length > 0;
 
-    public bool IsRolling() => WantsAuthority || Next is not null;
+    public bool IsRotating() => WantsAuthority || Next is not null;
 
     /// <summary>The PEM certificate of the CA that currently signs.</summary>
-    public string Signing() => Next is { Signs: true } ? Next.Certificate : Authority;
+    public string GetSigningCertificate() => Next is { Signs: true } ? Next.Certificate : Authority;
 
     public IEnumerable<TrustedNode> Admitted() => Nodes.Where(node => node.RevokedAt is null);
 
-    public TrustedNode? Named(string name) => Admitted().FirstOrDefault(node => node.Name == name);
+    public TrustedNode? FindByName(string name) => Admitted().FirstOrDefault(node => node.Name == name);
 
-    public TrustedNode? WithKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
+    public TrustedNode? FindByKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
 
     /// <summary>The nodes that hold the CA's private key.</summary>
     public IEnumerable<TrustedNode> Schedulers() => Admitted().Where(node => node.Roles.Contains(NodeRoles.Scheduler));

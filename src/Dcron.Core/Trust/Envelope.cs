@@ -8,26 +8,26 @@ public static class Envelope
 {
     private const int NonceSize = 12;
     private const int TagSize = 16;
-    private const int HeadSize = NonceSize + TagSize;
+    private const int HeaderSize = NonceSize + TagSize;
 
     public static byte[] Seal(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> plaintext)
     {
-        var box = new byte[HeadSize + plaintext.Length];
+        var box = new byte[HeaderSize + plaintext.Length];
         RandomNumberGenerator.Fill(box.AsSpan(..NonceSize));
-        using var cipher = Cipher(key, purpose);
-        cipher.Encrypt(box.AsSpan(..NonceSize), plaintext, box.AsSpan(HeadSize), box.AsSpan(NonceSize..HeadSize));
+        using var cipher = CreateCipher(key, purpose);
+        cipher.Encrypt(box.AsSpan(..NonceSize), plaintext, box.AsSpan(HeaderSize), box.AsSpan(NonceSize..HeaderSize));
         return box;
     }
 
     /// <exception cref="CryptographicException">It was sealed with another key or for another purpose, or was modified.</exception>
     public static byte[] Open(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
     {
-        if (box.Length < HeadSize) throw new CryptographicException("The protected data is truncated.");
-        var plaintext = new byte[box.Length - HeadSize];
-        using var cipher = Cipher(key, purpose);
-        cipher.Decrypt(box[..NonceSize], box[HeadSize..], box[NonceSize..HeadSize], plaintext);
+        if (box.Length < HeaderSize) throw new CryptographicException("The protected data is truncated.");
+        var plaintext = new byte[box.Length - HeaderSize];
+        using var cipher = CreateCipher(key, purpose);
+        cipher.Decrypt(box[..NonceSize], box[HeaderSize..], box[NonceSize..HeaderSize], plaintext);
         return plaintext;
     }
 
-    private static AesGcm Cipher(ReadOnlySpan<byte> key, string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)), TagSize);
+    private static AesGcm CreateCipher(ReadOnlySpan<byte> key, string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)), TagSize);
 }

@@ -11,9 +11,9 @@ public static class Fingerprints
     internal const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     /// <summary>The fingerprint of the certificate's public key, which is the same for all certificates of that key.</summary>
-    public static string Of(X509Certificate2 certificate) => Of(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+    public static string Compute(X509Certificate2 certificate) => Compute(certificate.PublicKey.ExportSubjectPublicKeyInfo());
 
-    public static string Of(ReadOnlySpan<byte> bytes)
+    public static string Compute(ReadOnlySpan<byte> bytes)
     {
         var rest = new BigInteger(SHA256.HashData(bytes), isUnsigned: true);
         Span<char> text = stackalloc char[Length];

@@ -18,13 +18,13 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     public ImmutableSortedDictionary<string, ImmutableArray<string>>? RolesByName { get; init; }
 
     /// <summary>The credentials of a node in a cluster with a built-in CA.</summary>
-    public static NodeCredentials Of(X509Certificate2 certificate, ClusterTrust cluster) =>
-        new(certificate, Pem.Certificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
+    public static NodeCredentials ForBuiltInAuthority(X509Certificate2 certificate, ClusterTrust cluster) =>
+        new(certificate, Pem.ReadCertificates($"{cluster.Authority}\n{cluster.Next?.Certificate}"), cluster);
 
     /// <summary>The identity that a certificate claims, without validating it. Null if it is not a node certificate.</summary>
     public NodeIdentity? IdentityOf(X509Certificate2 certificate)
     {
-        if (RolesByName is null) return NodeIdentity.Of(certificate);
+        if (RolesByName is null) return NodeIdentity.FromCertificate(certificate);
         var name = Chains.NameOf(certificate);
         return RolesOf(name) is { IsEmpty: false } roles ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf } : null;
     }
@@ -35,27 +35,27 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     public PeerCheck Check(X509Certificate2? peer, IEnumerable<X509Certificate2> sent, string? host, DateTimeOffset? now)
     {
         if (peer is null) return Refused("it presented no certificate");
-        if (Chains.Problem(peer, Roots, Intermediates.Concat(sent), now) is { } problem) return Refused(problem);
+        if (Chains.Validate(peer, Roots, Intermediates.Concat(sent), now) is { } problem) return Refused(problem);
         if (IdentityOf(peer) is not { } identity) return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
         if (identity.Cluster != Cluster.Id) return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
         if (RevokedAt(peer) is { } at) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
         // A CA is rotated because its key may be compromised, so accept only known nodes meanwhile.
-        if (Cluster.IsRolling() && !IsListed(peer)) return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
-        return host is null || Names(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} is not valid for {host}");
+        if (Cluster.IsRotating() && !IsListed(peer)) return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
+        return host is null || MatchesHost(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} is not valid for {host}");
     }
 
     /// <summary>Whether an established connection may stay open. It keeps its original certificate after a renewal or a CA rotation.</summary>
-    public bool Keeps(X509Certificate2 peer) =>
+    public bool MayKeepConnection(X509Certificate2 peer) =>
         RolesByName is not null ? RevokedAt(peer) is null : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
 
     /// <summary>Null if the certificate is not revoked.</summary>
     // An external CA may have issued earlier certificates for that name with other keys.
     public DateTimeOffset? RevokedAt(X509Certificate2 certificate) =>
-        Cluster.WithKey(NodeKeys.Of(certificate))?.RevokedAt
-        ?? Cluster.Nodes.FirstOrDefault(n => RolesByName is not null && n.RevokedAt >= Chains.StartOf(certificate) && n.Name == Chains.NameOf(certificate))
+        Cluster.FindByKey(NodeKeys.ExportPublicKey(certificate))?.RevokedAt
+        ?? Cluster.Nodes.FirstOrDefault(n => RolesByName is not null && n.RevokedAt >= Chains.ValidFrom(certificate) && n.Name == Chains.NameOf(certificate))
             ?.RevokedAt;
 
-    public static bool Names(X509Certificate2 certificate, string host) =>
+    public static bool MatchesHost(X509Certificate2 certificate, string host) =>
         Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
 
     // Without a common name, NameOf falls back to other parts of the certificate, depending on the platform.
@@ -72,7 +72,7 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     ];
 
     private bool IsListed(X509Certificate2 peer) =>
-        Cluster.WithKey(NodeKeys.Of(peer)) is { RevokedAt: null } node && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);
+        Cluster.FindByKey(NodeKeys.ExportPublicKey(peer)) is { RevokedAt: null } node && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);
 
     private static PeerCheck Refused(string why) => new(null, why);
 }

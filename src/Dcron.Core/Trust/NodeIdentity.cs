@@ -11,21 +11,21 @@ namespace Dcron.Core.Trust;
 public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
 {
     private const string Scheme = "dcron://";
-    private const string BeforeRoles = "?roles=";
-    private const string AlternativeNames = "2.5.29.17";
+    private const string RolesSeparator = "?roles=";
+    private const string SubjectAltNameOid = "2.5.29.17";
 
-    private static readonly Asn1Tag UriName = new(TagClass.ContextSpecific, 6);
+    private static readonly Asn1Tag UriTag = new(TagClass.ContextSpecific, 6);
 
     /// <summary>Maps a node name to its roles. Null for certificates of the built-in CA, which are never shared.</summary>
     internal Func<string, ImmutableArray<string>>? RolesOfName { get; init; }
 
-    public bool Has(string role) => Roles.Contains(role);
+    public bool HasRole(string role) => Roles.Contains(role);
 
     /// <summary>The node name prefix of a shared certificate, such as one named <c>worker-*</c>. Null if it belongs to a single node.</summary>
     public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
 
     /// <summary>Whether a linked executor may use this name. A shared certificate allows only the executor role, and no name that has further roles.</summary>
-    public bool Covers(string node)
+    public bool AllowsNodeName(string node)
     {
         if (node == Name) return true;
         if (Roles is not [NodeRoles.Executor] || SharedPrefix() is not { } prefix) return false;
@@ -33,17 +33,17 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
     }
 
     /// <summary>Reads the identity without validating the signature. Returns null if it is not a node certificate.</summary>
-    public static NodeIdentity? Of(X509Certificate2 certificate)
+    public static NodeIdentity? FromCertificate(X509Certificate2 certificate)
     {
-        if (certificate.Extensions[AlternativeNames] is not { } extension) return null;
+        if (certificate.Extensions[SubjectAltNameOid] is not { } extension) return null;
         try
         {
             // .NET lists a certificate's host names and addresses, but not its URIs.
             var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
             while (names.HasData)
             {
-                if (names.PeekTag() != UriName) names.ReadEncodedValue();
-                else if (Parse(names.ReadCharacterString(UniversalTagNumber.IA5String, UriName)) is { } identity) return identity;
+                if (names.PeekTag() != UriTag) names.ReadEncodedValue();
+                else if (Parse(names.ReadCharacterString(UniversalTagNumber.IA5String, UriTag)) is { } identity) return identity;
             }
 
             return null;
@@ -58,11 +58,11 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     public override int GetHashCode() => HashCode.Combine(Cluster, Name);
 
-    public override string ToString() => $"{Scheme}{Cluster}/{Name}{BeforeRoles}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
+    public override string ToString() => $"{Scheme}{Cluster}/{Name}{RolesSeparator}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
 
     private static NodeIdentity? Parse(string uri) =>
         uri.StartsWith(Scheme, StringComparison.Ordinal)
-        && uri[Scheme.Length..].Split(["/", BeforeRoles], StringSplitOptions.None) is [var id, var name, var roles]
+        && uri[Scheme.Length..].Split(["/", RolesSeparator], StringSplitOptions.None) is [var id, var name, var roles]
             ? new NodeIdentity(id, name, [.. roles.Split(',', StringSplitOptions.RemoveEmptyEntries)])
             : null;
 }

@@ -12,35 +12,35 @@ public static class NodeKeys
     // A fixed nonce is safe because each AES key is used only once.
     private static readonly byte[] Nonce = new byte[12];
 
-    public static string Of(X509Certificate2 certificate) => Convert.ToBase64String(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+    public static string ExportPublicKey(X509Certificate2 certificate) => Convert.ToBase64String(certificate.PublicKey.ExportSubjectPublicKeyInfo());
 
-    public static string Of(AsymmetricAlgorithm key) => Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
+    public static string ExportPublicKey(AsymmetricAlgorithm key) => Convert.ToBase64String(key.ExportSubjectPublicKeyInfo());
 
-    public static PublicKey Read(string key) => PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(key), out _);
+    public static PublicKey ImportPublicKey(string key) => PublicKey.CreateFromSubjectPublicKeyInfo(Convert.FromBase64String(key), out _);
 
     /// <summary>Whether the key is a P-256 key in canonical encoding. Another encoding of the same key would evade its revocation.</summary>
-    public static bool IsFit(string key) => UnlessMalformed(() =>
+    public static bool IsValidPublicKey(string key) => FalseIfMalformed(() =>
     {
-        using var read = Read(key).GetECDsaPublicKey();
-        return read?.ExportParameters(includePrivateParameters: false).Curve.Oid?.Value == ECCurve.NamedCurves.nistP256.Oid.Value && Of(read!) == key;
+        using var read = ImportPublicKey(key).GetECDsaPublicKey();
+        return read?.ExportParameters(includePrivateParameters: false).Curve.Oid?.Value == ECCurve.NamedCurves.nistP256.Oid.Value && ExportPublicKey(read!) == key;
     });
 
     public static string Sign(ECDsa key, string text) => Convert.ToBase64String(key.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256));
 
-    public static bool HasSigned(string key, string text, string signature) => UnlessMalformed(() =>
+    public static bool VerifySignature(string key, string text, string signature) => FalseIfMalformed(() =>
     {
-        using var read = Read(key).GetECDsaPublicKey();
+        using var read = ImportPublicKey(key).GetECDsaPublicKey();
         return read?.VerifyData(Encoding.UTF8.GetBytes(text), Convert.FromBase64String(signature), HashAlgorithmName.SHA256) == true;
     });
 
     /// <summary>Encrypts for the holder of the key: ECDH with an ephemeral key, then AES-GCM.</summary>
     public static string Seal(string text, string key)
     {
-        using var once = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
-        using var cipher = Cipher(once, key);
+        using var ephemeral = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
+        using var cipher = CreateCipher(ephemeral, key);
         var (bytes, tag) = (Encoding.UTF8.GetBytes(text), new byte[TagSize]);
         cipher.Encrypt(Nonce, bytes, bytes, tag);
-        return $"{Of(once)}.{Convert.ToBase64String(bytes)}.{Convert.ToBase64String(tag)}";
+        return $"{ExportPublicKey(ephemeral)}.{Convert.ToBase64String(bytes)}.{Convert.ToBase64String(tag)}";
     }
 
     /// <exception cref="CryptographicException">The text was sealed for another key, or was modified.</exception>
@@ -48,19 +48,19 @@ public static class NodeKeys
     {
         if (sealedText.Split('.') is not [var once, var text, var tag]) throw new CryptographicException("The encrypted data is corrupt.");
         using var own = ECDiffieHellman.Create(key.ExportParameters(includePrivateParameters: true));
-        using var cipher = Cipher(own, once);
+        using var cipher = CreateCipher(own, once);
         var bytes = Convert.FromBase64String(text);
         cipher.Decrypt(Nonce, bytes, Convert.FromBase64String(tag), bytes);
         return Encoding.UTF8.GetString(bytes);
     }
 
-    private static AesGcm Cipher(ECDiffieHellman own, string other)
+    private static AesGcm CreateCipher(ECDiffieHellman own, string other)
     {
-        using var theirs = Read(other).GetECDiffieHellmanPublicKey() ?? throw new CryptographicException("The key is not an elliptic curve key.");
+        using var theirs = ImportPublicKey(other).GetECDiffieHellmanPublicKey() ?? throw new CryptographicException("The key is not an elliptic curve key.");
         return new AesGcm(own.DeriveKeyFromHmac(theirs.PublicKey, HashAlgorithmName.SHA256, "dcron sealed authority"u8.ToArray()), TagSize);
     }
 
-    private static bool UnlessMalformed(Func<bool> check)
+    private static bool FalseIfMalformed(Func<bool> check)
     {
         try
         {

@@ -8,7 +8,7 @@ namespace Dcron.Core.Trust;
 public static class Pem
 {
     /// <summary>All certificates in the text, in order.</summary>
-    public static ImmutableArray<X509Certificate2> Certificates(string text)
+    public static ImmutableArray<X509Certificate2> ReadCertificates(string text)
     {
         var all = new X509Certificate2Collection();
         all.ImportFromPem(text);
@@ -17,7 +17,7 @@ public static class Pem
 
     /// <summary>The first certificate with its private key, usable for TLS.</summary>
     /// <param name="key">Null if the key is in the certificate's text.</param>
-    public static X509Certificate2 WithKey(string certificate, string? key = null)
+    public static X509Certificate2 ReadCertificateWithKey(string certificate, string? key = null)
     {
         try
         {
@@ -32,7 +32,7 @@ public static class Pem
         }
     }
 
-    public static ECDsa Key(string text)
+    public static ECDsa ReadPrivateKey(string text)
     {
         var key = ECDsa.Create();
         try
@@ -47,8 +47,8 @@ public static class Pem
         }
     }
 
-    public static string Of(IEnumerable<X509Certificate2> certificates) => string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
+    public static string Export(IEnumerable<X509Certificate2> certificates) => string.Concat(certificates.Select(c => c.ExportCertificatePem() + "\n"));
 
     /// <summary>Exports both as one text, so that a single file rename replaces them atomically.</summary>
-    public static string Of(X509Certificate2 certificate, ECDsa key) => $"{Of([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
+    public static string ExportWithKey(X509Certificate2 certificate, ECDsa key) => $"{Export([certificate])}{key.ExportPkcs8PrivateKeyPem()}\n";
 }

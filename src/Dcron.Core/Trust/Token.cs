@@ -57,5 +57,5 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
 
     private static string Random(int length) => RandomNumberGenerator.GetString(Fingerprints.Alphabet, length);
 
-    private static string WithChecksum(string text) => text + Fingerprints.Of(Encoding.ASCII.GetBytes(text))[..ChecksumLength];
+    private static string WithChecksum(string text) => text + Fingerprints.Compute(Encoding.ASCII.GetBytes(text))[..ChecksumLength];
 }

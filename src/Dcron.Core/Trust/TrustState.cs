@@ -10,10 +10,10 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
     public SeenCertificate? CertificateOf(TrustedNode node) => Certificates.FirstOrDefault(seen => seen.Key == node.Key);
 
     /// <summary>The nodes that the next step of the CA rotation is waiting for.</summary>
-    public ImmutableArray<string> Awaited()
+    public ImmutableArray<string> GetNodesBlockingRotation()
     {
         if (Cluster.Next is not { } next) return [];
-        var name = Chains.NameOf(Pem.Certificates(next.Certificate)[0]);
+        var name = Chains.NameOf(Pem.ReadCertificates(next.Certificate)[0]);
         return [.. Cluster.Admitted().Where(node => (next.Signs ? CertificateOf(node)?.Issuer : CertificateOf(node)?.Trusts) != name).Select(n => n.Name)];
     }
 
@@ -24,7 +24,7 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
         if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
             return $"Unknown invitation. A node revocation or a CA rotation may have invalidated it. {remedy}";
         if (invitation.SpentBy is { } spender && spender != key)
-            return $"The invitation was already used by node {Cluster.WithKey(spender)?.Name}; an invitation admits only one node. {remedy}";
+            return $"The invitation was already used by node {Cluster.FindByKey(spender)?.Name}; an invitation admits only one node. {remedy}";
         return now >= invitation.ExpiresAt ? $"The invitation expired at {invitation.ExpiresAt:u}. {remedy}" : null;
     }
 }
@@ -37,8 +37,8 @@ public sealed record Invitation(string Id, string Hash, ImmutableArray<string> R
 /// <param name="Trusts">The name of the newest CA that the node trusts.</param>
 public sealed record SeenCertificate(string Key, string Serial, string Issuer, DateTimeOffset ExpiresAt, string Trusts)
 {
-    public static SeenCertificate Of(X509Certificate2 certificate, string trusts) =>
-        new(NodeKeys.Of(certificate), certificate.SerialNumber, Chains.IssuerOf(certificate), Chains.EndOf(certificate), trusts);
+    public static SeenCertificate FromCertificate(X509Certificate2 certificate, string trusts) =>
+        new(NodeKeys.ExportPublicKey(certificate), certificate.SerialNumber, Chains.IssuerOf(certificate), Chains.ValidUntil(certificate), trusts);
 }
 
 /// <summary>A command for the trust keeper.</summary>

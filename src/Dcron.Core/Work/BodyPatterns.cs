@@ -13,12 +13,12 @@ internal static partial class BodyPatterns
     /// <summary>The maximum total length of a pattern's distinct character sets for the non-backtracking engine.</summary>
     private const int MaxSetsLength = 64;
 
-    private const RegexOptions Linear = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
+    private const RegexOptions NonBacktrackingOptions = RegexOptions.NonBacktracking | RegexOptions.CultureInvariant;
 
     public static Regex Compile(string pattern)
     {
-        var sets = Token().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct(StringComparer.Ordinal);
-        if (sets.Sum(set => set.Length) <= MaxSetsLength) return new Regex(pattern, Linear, MatchTimeout);
+        var sets = TokenRegex().Matches(pattern).Select(token => token.Groups["set"].Value).Distinct(StringComparer.Ordinal);
+        if (sets.Sum(set => set.Length) <= MaxSetsLength) return new Regex(pattern, NonBacktrackingOptions, MatchTimeout);
         var backtracking = new Regex(pattern, RegexOptions.CultureInvariant, MatchTimeout);
         RefuseUnsupported(pattern);
         return backtracking;
@@ -29,7 +29,7 @@ internal static partial class BodyPatterns
     {
         try
         {
-            _ = new Regex(Token().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value), Linear, MatchTimeout);
+            _ = new Regex(TokenRegex().Replace(pattern, token => token.Groups["set"].Success ? "a" : token.Value), NonBacktrackingOptions, MatchTimeout);
         }
         catch (ArgumentException)
         {
@@ -42,5 +42,5 @@ internal static partial class BodyPatterns
         @"(?<set>\[\^?\]?(\\.|[^\]\\])*\]|\\[pP]\{[^}]*\}|\\u....|\\x..|\\c.|\\[0-7]{3}|\\[dDsSwW]|\\?[^\x00-\x7F])|\\.",
         RegexOptions.ExplicitCapture | RegexOptions.Singleline | RegexOptions.CultureInvariant,
         Timeout.Infinite)]
-    private static partial Regex Token();
+    private static partial Regex TokenRegex();
 }

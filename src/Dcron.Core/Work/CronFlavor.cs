@@ -13,7 +13,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     public static readonly CronFlavor Ubuntu = new("ubuntu", "Ubuntu's cron", ["ubuntu"])
     {
         Path = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:/snap/bin",
-        PrefersPathOfPam = true,
+        PrefersPamPath = true,
     };
 
     public static readonly CronFlavor Cronie = new("cronie", "cronie", ["fedora", "rhel", "centos", "amzn", "arch"])
@@ -26,7 +26,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
         PamServices = ["crond", "cronie"],
         Spool = "/var/spool/cron",
         BootMarker = "run/cron.reboot",
-        ReadsAnyName = true,
+        ReadsAnyFileName = true,
         IgnoresBrokenFile = false,
         AllowsAllByDefault = false,
         HidesSpoolHeader = false,
@@ -47,7 +47,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     /// <summary>The default for a crontab that sets no <c>PATH</c>.</summary>
     public string Path { get; private init; } = "/usr/bin:/bin";
 
-    public bool PrefersPathOfPam { get; private init; }
+    public bool PrefersPamPath { get; private init; }
 
     /// <summary>Whether the daemon sets <c>USER</c> as well as <c>LOGNAME</c>.</summary>
     public bool SetsUser { get; private init; }
@@ -73,7 +73,7 @@ public sealed record CronFlavor(string Name, string Title, ImmutableArray<string
     public string BootMarker { get; private init; } = "run/crond.reboot";
 
     /// <summary>Whether the daemon reads all files in <c>/etc/cron.d</c> except hidden files and editor or RPM backups.</summary>
-    public bool ReadsAnyName { get; private init; }
+    public bool ReadsAnyFileName { get; private init; }
 
     /// <summary>Whether a syntax error disables the whole file, rather than only its line.</summary>
     public bool IgnoresBrokenFile { get; private init; } = true;

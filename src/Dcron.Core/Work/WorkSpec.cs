@@ -17,7 +17,7 @@ public sealed record ShellWork : WorkSpec
     public const string KindName = "shell";
 
     /// <summary>As <see cref="WorkingDirectory"/> or its first segment, this means the home directory of the job's account.</summary>
-    public const string HomeFolder = "~";
+    public const string HomeDirectory = "~";
 
     public override string Kind => KindName;
 
@@ -126,7 +126,7 @@ public sealed record HttpWork : WorkSpec
     /// <summary>Compiles an <see cref="ExpectedBody"/> pattern, identically on every node. Compiling is cheap, and matching has a timeout.</summary>
     /// <exception cref="ArgumentException">The pattern is not a valid regular expression.</exception>
     /// <exception cref="NotSupportedException">The pattern cannot be matched in linear time, because it uses look-around, back-references or very large repeats.</exception>
-    public static Regex BodyPattern(string pattern) => BodyPatterns.Compile(pattern);
+    public static Regex CompileBodyPattern(string pattern) => BodyPatterns.Compile(pattern);
 
     public bool Equals(HttpWork? other) => JobFields.All.AreEqual(this, other);
 

@@ -15,7 +15,7 @@ public sealed class FieldLines
     {
     }
 
-    public static FieldLines OfJson(string text)
+    public static FieldLines FromJson(string text)
     {
         var (lines, bytes) = (new FieldLines(), Encoding.UTF8.GetBytes(text));
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { AllowMultipleValues = true });
@@ -34,7 +34,7 @@ public sealed class FieldLines
         return lines;
     }
 
-    public static FieldLines OfYaml(string text)
+    public static FieldLines FromYaml(string text)
     {
         var (lines, parser) = (new FieldLines(), new Parser(new StringReader(text)));
         while (parser.MoveNext())

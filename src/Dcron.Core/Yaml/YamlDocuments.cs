@@ -7,11 +7,11 @@ namespace Dcron.Core.Yaml;
 public static class YamlDocuments
 {
     /// <summary>The default limit on bytes added by alias expansion, for a file with many documents.</summary>
-    private const int MaxCopiedInFile = 64 << 20;
+    private const int DefaultMaxCopiedBytes = 64 << 20;
 
     /// <param name="maxCopiedBytes">The maximum number of bytes that alias expansion may add.</param>
     /// <exception cref="UnreadableYamlException">The text is not valid YAML, or cannot be represented as JSON.</exception>
-    public static List<JsonElement> Parse(string text, int maxCopiedBytes = MaxCopiedInFile)
+    public static List<JsonElement> Parse(string text, int maxCopiedBytes = DefaultMaxCopiedBytes)
     {
         // YAML forbids NUL, and the library may treat it as the end of the text.
         if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at)
@@ -22,12 +22,12 @@ public static class YamlDocuments
         }
         catch (YamlException e)
         {
-            throw new UnreadableYamlException((int)e.Start.Line, (int)e.Start.Column, Why(e, text));
+            throw new UnreadableYamlException((int)e.Start.Line, (int)e.Start.Column, DescribeError(e, text));
         }
     }
 
     // Adds a hint for an unquoted schedule, whose leading * or @ is reserved in YAML.
-    private static string Why(YamlException e, string text)
+    private static string DescribeError(YamlException e, string text)
     {
         var message = e.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
         var line = text.Split('\n').ElementAtOrDefault((int)e.Start.Line - 1)?.Trim() ?? "";

@@ -56,13 +56,13 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         if (begin is AnchorAlias alias)
         {
             if (!anchors.TryGetValue(alias.Value, out var events))
-                throw Wrong(alias, "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *");
+                throw CreateError(alias, "the alias does not refer to a complete, previously defined anchor; quote a value that starts with *");
             var copy = new Source(Replay(events), IsCopy: true);
             Write(json, copy.Next(), copy, depth, place);
         }
         else if (begin is NodeEvent { Anchor.IsEmpty: false } node && !source.IsCopy)
         {
-            var events = TakeNode(node, source);
+            var events = ReadNodeEvents(node, source);
             WriteNode(json, node, new Source(Replay(events, from: 1), IsCopy: false), depth, place);
             anchors[node.Anchor] = events;
         }
@@ -74,9 +74,9 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
 
     private void WriteNode(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
     {
-        if (depth > MaxDepth) throw Wrong(begin, "the nesting is too deep");
+        if (depth > MaxDepth) throw CreateError(begin, "the nesting is too deep");
         CountCopy(begin, source);
-        if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent) throw Wrong(begin, "this tag is not supported; remove it");
+        if (begin is NodeEvent { Tag.IsEmpty: false } and not ScalarEvent) throw CreateError(begin, "this tag is not supported; remove it");
         switch (begin)
         {
             case ScalarEvent scalar:
@@ -89,14 +89,14 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
                 json.WriteEndArray();
                 break;
             case MappingStart when place == YamlPlace.Input:
-                var events = TakeNode(begin, source);
-                WriteMembers(json, source with { Next = Replay(events, from: 1) }, depth, PlaceOfDefault(events));
+                var events = ReadNodeEvents(begin, source);
+                WriteMembers(json, source with { Next = Replay(events, from: 1) }, depth, ClassifyInputDefault(events));
                 break;
             case MappingStart:
                 WriteMembers(json, source, depth, YamlPlace.Other);
                 break;
             default:
-                throw Wrong(begin, "this value cannot be represented in JSON");
+                throw CreateError(begin, "this value cannot be represented in JSON");
         }
     }
 
@@ -106,8 +106,8 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         json.WriteStartObject();
         for (var key = source.Next(); key is not MappingEnd; key = source.Next())
         {
-            if (key is not ScalarEvent name) throw Wrong(key, "a key must be a string");
-            if (!names.Add(name.Value)) throw Wrong(key, $"duplicate key {name.Value}");
+            if (key is not ScalarEvent name) throw CreateError(key, "a key must be a string");
+            if (!names.Add(name.Value)) throw CreateError(key, $"duplicate key {name.Value}");
             CountCopy(name, source);
             json.WritePropertyName(name.Value);
             Write(json, source.Next(), source, depth + 1, name.Value switch { "inputs" => YamlPlace.Inputs, "default" => ofDefault, _ => YamlPlace.Other });
@@ -117,12 +117,12 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     }
 
     // An input's kind may follow its default, so look ahead.
-    private YamlPlace PlaceOfDefault(List<ParsingEvent> input)
+    private YamlPlace ClassifyInputDefault(List<ParsingEvent> input)
     {
         var members = new Source(Replay(input, from: 1), IsCopy: false);
         for (var key = members.Next(); key is ScalarEvent name; key = members.Next())
         {
-            var value = TakeNode(members.Next(), members)[0];
+            var value = ReadNodeEvents(members.Next(), members)[0];
             if (name.Value != "kind") continue;
             var kind = (value is AnchorAlias alias ? anchors.GetValueOrDefault(alias.Value)?[0] : value) as ScalarEvent;
             return kind?.Value switch { "number" => YamlPlace.NumberDefault, "boolean" => YamlPlace.Other, _ => YamlPlace.TextDefault };
@@ -135,15 +135,15 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (!source.IsCopy) return;
         copied += Math.Max(TokenBytes, token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0);
-        if (copied > maxCopiedBytes) throw Wrong(token, "alias expansion exceeds the size limit");
+        if (copied > maxCopiedBytes) throw CreateError(token, "alias expansion exceeds the size limit");
     }
 
-    private static List<ParsingEvent> TakeNode(ParsingEvent begin, Source source)
+    private static List<ParsingEvent> ReadNodeEvents(ParsingEvent begin, Source source)
     {
         var events = new List<ParsingEvent> { begin };
         for (var open = begin.NestingIncrease; open > 0; open += events[^1].NestingIncrease)
         {
-            if (open > MaxDepth + 1) throw Wrong(events[^1], "the nesting is too deep");
+            if (open > MaxDepth + 1) throw CreateError(events[^1], "the nesting is too deep");
             events.Add(source.Next());
         }
 
@@ -153,10 +153,10 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     private static Func<ParsingEvent> Replay(List<ParsingEvent> events, int from = 0)
     {
         var at = from;
-        return () => at < events.Count ? events[at++] : throw Wrong(events[^1], "unexpected end of input");
+        return () => at < events.Count ? events[at++] : throw CreateError(events[^1], "unexpected end of input");
     }
 
-    private static YamlException Wrong(ParsingEvent at, string message) => new(at.Start, at.End, message);
+    private static YamlException CreateError(ParsingEvent at, string message) => new(at.Start, at.End, message);
 
     /// <param name="IsCopy">Whether the source replays the target of an alias.</param>
     private sealed record Source(Func<ParsingEvent> Next, bool IsCopy);

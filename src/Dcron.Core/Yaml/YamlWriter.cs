@@ -80,7 +80,7 @@ public static class YamlWriter
     private static void WriteText(Emitter yaml, string text, bool isKey)
     {
         var style = ScalarStyle.Plain;
-        if (!isKey && IsBlock(text)) style = ScalarStyle.Literal;
+        if (!isKey && CanUseLiteralBlock(text)) style = ScalarStyle.Literal;
         else if (YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl)) style = ScalarStyle.DoubleQuoted;
         WriteScalar(yaml, text, style);
     }
@@ -89,7 +89,7 @@ public static class YamlWriter
         yaml.Emit(new YamlDotNet.Core.Events.Scalar(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true));
 
     // Text that would not survive a round trip as a literal block is quoted instead.
-    private static bool IsBlock(string text)
+    private static bool CanUseLiteralBlock(string text)
     {
         if (!text.Contains('\n', StringComparison.Ordinal) || char.IsWhiteSpace(text[0])) return false;
         var hasTrailingSpace = text.Contains(" \n", StringComparison.Ordinal) || text.EndsWith(' ');

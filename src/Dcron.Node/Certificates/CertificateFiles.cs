@@ -11,20 +11,20 @@ internal sealed record CertificateFiles(string Certificate, string Key)
 {
     /// <summary>All certificates in a file.</summary>
     /// <exception cref="TrustException">The file contains no certificate.</exception>
-    public static ImmutableArray<X509Certificate2> AllIn(string path) => TrustException.Reading(
-        path, text => Pem.Certificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("it contains no PEM certificate"));
+    public static ImmutableArray<X509Certificate2> ReadAll(string path) => TrustException.ReadFile(
+        path, text => Pem.ReadCertificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("it contains no PEM certificate"));
 
     /// <summary>A value that changes when the certificate file does. A new key always comes with a new certificate.</summary>
-    public string Stamp() => TrustException.Reading(Certificate, text => text);
+    public string ReadChangeStamp() => TrustException.ReadFile(Certificate, text => text);
 
     /// <exception cref="TrustException">The files cannot be used.</exception>
     public (X509Certificate2 WithKey, ImmutableArray<X509Certificate2> Intermediates) Read()
     {
-        var all = AllIn(Certificate);
-        var key = TrustException.Reading(Key, text => text);
+        var all = ReadAll(Certificate);
+        var key = TrustException.ReadFile(Key, text => text);
         try
         {
-            return (Pem.WithKey(Pem.Of([all[0]]), key), [.. all.Skip(1).Where(c => !Chains.IsRoot(c))]);
+            return (Pem.ReadCertificateWithKey(Pem.Export([all[0]]), key), [.. all.Skip(1).Where(c => !Chains.IsRoot(c))]);
         }
         catch (CryptographicException e)
         {

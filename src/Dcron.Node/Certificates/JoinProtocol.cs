@@ -11,9 +11,9 @@ internal static class JoinProtocol
     /// <summary>A client that requests this TLS server name gets the node's cluster certificate, even if browsers get another.</summary>
     public const string ServerName = "join.dcron";
 
-    public const string Offer = "/trust/offer";
-    public const string Join = "/trust/join";
-    public const string Renew = "/trust/renew";
+    public const string OfferPath = "/trust/offer";
+    public const string JoinPath = "/trust/join";
+    public const string RenewPath = "/trust/renew";
 
     public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
     {
@@ -40,18 +40,18 @@ internal sealed record JoinRequest(string Token, TrustedNode Node, ImmutableArra
 
 /// <param name="Settings">As HOCON.</param>
 /// <param name="StoreGrant">Null if the node should not run etcd.</param>
-internal sealed record JoinAnswer(Issued Issued, string Settings, string? StoreGrant);
+internal sealed record JoinAnswer(IssuedCertificate Issued, string Settings, string? StoreGrant);
 
 /// <summary>A replayed request is harmless: it yields a certificate for a key that the attacker does not have.</summary>
 internal sealed record RenewRequest(string Key, ImmutableArray<string> Hosts, string Signature)
 {
-    public static RenewRequest Of(ECDsa key, ImmutableArray<string> hosts) => new(NodeKeys.Of(key), hosts, NodeKeys.Sign(key, Signed(hosts)));
+    public static RenewRequest Create(ECDsa key, ImmutableArray<string> hosts) => new(NodeKeys.ExportPublicKey(key), hosts, NodeKeys.Sign(key, GetSignedText(hosts)));
 
-    public bool IsSigned() => NodeKeys.HasSigned(Key, Signed(Hosts), Signature);
+    public bool HasValidSignature() => NodeKeys.VerifySignature(Key, GetSignedText(Hosts), Signature);
 
-    private static string Signed(ImmutableArray<string> hosts) => $"dcron renew {string.Join(' ', hosts)}";
+    private static string GetSignedText(ImmutableArray<string> hosts) => $"dcron renew {string.Join(' ', hosts)}";
 }
 
 /// <param name="Certificate">As PEM.</param>
 /// <param name="Authorities">The CAs with their private keys, the current one first. Only for a joining scheduler node.</param>
-internal sealed record Issued(string Certificate, ClusterTrust Cluster, ImmutableArray<string> Authorities);
+internal sealed record IssuedCertificate(string Certificate, ClusterTrust Cluster, ImmutableArray<string> Authorities);

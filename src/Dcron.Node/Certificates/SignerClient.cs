@@ -12,11 +12,11 @@ internal sealed class SignerClient : IDisposable
 {
     private readonly string address;
     private readonly HttpClient http;
-    private string? disbelief;
+    private string? certificateError;
 
     /// <param name="address">As host:port.</param>
-    /// <param name="whyNot">Returns why the server's certificate is rejected, as a clause, or null to accept it.</param>
-    public SignerClient(string address, Func<X509Certificate2, string?> whyNot, TimeSpan timeout)
+    /// <param name="validateCertificate">Returns why the server's certificate is rejected, as a clause, or null to accept it.</param>
+    public SignerClient(string address, Func<X509Certificate2, string?> validateCertificate, TimeSpan timeout)
     {
         this.address = address;
         var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ConnectCallback = (_, cancel) => ConnectAsync(cancel) };
@@ -27,7 +27,7 @@ internal sealed class SignerClient : IDisposable
             DisableCertificateDownloads = true,
         };
         handler.SslOptions.RemoteCertificateValidationCallback =
-            (_, shown, _, _) => (disbelief = shown is X509Certificate2 certificate ? whyNot(certificate) : "it presented no certificate") is null;
+            (_, shown, _, _) => (certificateError = shown is X509Certificate2 certificate ? validateCertificate(certificate) : "it presented no certificate") is null;
         http = new HttpClient(new ConnectionResetHandler(handler)) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
     }
 
@@ -41,12 +41,12 @@ internal sealed class SignerClient : IDisposable
         {
             using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.Json, cancel);
             if (response.IsSuccessStatusCode) return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel) ?? throw new JsonException();
-            var said = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
-            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} responded: {said}");
+            var detail = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
+            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} responded: {detail}");
         }
-        catch (HttpRequestException e) when (disbelief is not null)
+        catch (HttpRequestException e) when (certificateError is not null)
         {
-            throw new StartException(NodeExitCode.Refused, $"{address} could not be verified: {disbelief}. Nothing was sent to it; check the address.", e);
+            throw new StartException(NodeExitCode.Refused, $"{address} could not be verified: {certificateError}. Nothing was sent to it; check the address.", e);
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
         {

@@ -9,11 +9,11 @@ internal sealed class TrustException(string message, Exception? inner = null) : 
 {
     /// <summary>Reads and parses a file.</summary>
     /// <exception cref="TrustException">The file cannot be read or parsed. The message names it.</exception>
-    public static T Reading<T>(string path, Func<string, T> understand)
+    public static T ReadFile<T>(string path, Func<string, T> parse)
     {
         try
         {
-            return understand(FileText.Decode(File.ReadAllBytes(path)));
+            return parse(FileText.Decode(File.ReadAllBytes(path)));
         }
         catch (UnauthorizedAccessException e)
         {

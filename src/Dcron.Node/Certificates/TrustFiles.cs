@@ -23,15 +23,15 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
 
     /// <summary>Applies an update from the trust keeper, unless the local version is at least as new.</summary>
-    public void Follow(ClusterTrust told)
+    public void ApplyUpdate(ClusterTrust cluster)
     {
         lock (Gate)
         {
-            if (told.Id != Trust.Present.Cluster.Id || told.Version <= Trust.Present.Cluster.Version) return;
+            if (cluster.Id != Trust.Current.Cluster.Id || cluster.Version <= Trust.Current.Cluster.Version) return;
             // A revoked node never gets the key of the new authority, which Prepare needs.
-            var updated = Trust.Present with { Cluster = told };
-            var next = updated.RevokedAt(updated.Certificate) is null ? Prepare(told) : updated;
-            WriteCluster(Folder, told);
+            var updated = Trust.Current with { Cluster = cluster };
+            var next = updated.RevokedAt(updated.Certificate) is null ? PrepareCredentials(cluster) : updated;
+            WriteCluster(Folder, cluster);
             Trust.Replace(next);
         }
     }
@@ -41,7 +41,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     {
         try
         {
-            lock (Gate) WriteCluster(Folder, Trust.Present.Cluster);
+            lock (Gate) WriteCluster(Folder, Trust.Current.Cluster);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -55,9 +55,9 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
     public abstract Task<bool> RefreshAsync(CancellationToken cancel);
 
     /// <summary>Writes any other files that the update requires, and returns the updated credentials.</summary>
-    protected abstract NodeCredentials Prepare(ClusterTrust told);
+    protected abstract NodeCredentials PrepareCredentials(ClusterTrust told);
 
-    protected static ClusterTrust ReadCluster(string folder) => TrustException.Reading(
+    protected static ClusterTrust ReadCluster(string folder) => TrustException.ReadFile(
         Path.Combine(folder, ClusterFile),
         text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("The file is empty."));
 

@@ -22,66 +22,66 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
 
     private const string KeyFile = "authority.pem";
     private const string NextKeyFile = "authority-next.pem";
-    private const string WasRevoked = "was revoked at";
+    private const string RevokedPhrase = "was revoked at";
 
-    private static readonly TimeSpan RenewWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RenewTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CatchUpAfter = TimeSpan.FromMinutes(1);
 
     private (long Version, long Since) unchanged;
 
-    public bool Signs => Trust.Identity.Has(NodeRoles.Scheduler);
+    public bool CanSign => Trust.Identity.HasRole(NodeRoles.Scheduler);
 
     /// <exception cref="TrustException">The files cannot be used.</exception>
     public static NodeCredentials Read(string folder)
     {
-        var certificate = TrustException.Reading(Path.Combine(folder, NodeFile), text => Pem.WithKey(text));
-        var read = NodeCredentials.Of(certificate, ReadCluster(folder));
+        var certificate = TrustException.ReadFile(Path.Combine(folder, NodeFile), text => Pem.ReadCertificateWithKey(text));
+        var read = NodeCredentials.ForBuiltInAuthority(certificate, ReadCluster(folder));
         return read.RevokedAt(certificate) is null && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
             ? throw new TrustException($"{Path.Combine(folder, NodeFile)} does not match the other files in its directory: {wrong}")
             : read;
     }
 
-    public static void Write(string folder, Issued issued, ECDsa key)
+    public static void Write(string folder, IssuedCertificate issued, ECDsa key)
     {
         WriteCluster(folder, issued.Cluster);
         WriteAuthorities(folder, issued.Cluster);
-        PrivateFile.Write(Path.Combine(folder, NodeFile), Pem.Of(Pem.Certificates(issued.Certificate)[0], key));
+        PrivateFile.Write(Path.Combine(folder, NodeFile), Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key));
         foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile])) PrivateFile.Write(Path.Combine(folder, name), text);
     }
 
     /// <summary>Issues a certificate for a cluster node, with the name and roles registered for its key.</summary>
     /// <param name="withKeys">Whether a scheduler node also gets the CAs' private keys.</param>
     /// <exception cref="TrustException">The node is unknown or revoked, or this node cannot sign.</exception>
-    public Issued Issue(string key, IEnumerable<string> names, bool withKeys = false)
+    public IssuedCertificate Issue(string key, IEnumerable<string> names, bool withKeys = false)
     {
         lock (Gate)
         {
-            var cluster = Trust.Present.Cluster;
-            var node = cluster.WithKey(key) ?? throw new TrustException("No node in the cluster has this key");
-            if (node.RevokedAt is { } at) throw new TrustException(Revoked(node.Name, at));
+            var cluster = Trust.Current.Cluster;
+            var node = cluster.FindByKey(key) ?? throw new TrustException("No node in the cluster has this key");
+            if (node.RevokedAt is { } at) throw new TrustException(FormatRevokedMessage(node.Name, at));
             var identity = new NodeIdentity(cluster.Id, node.Name, node.Roles);
-            using var certificate = AuthorityOf(cluster.Signing()).Issue(NodeKeys.Read(key), identity, names, Clock.GetUtcNow(), lifetime);
-            string?[] given = withKeys && identity.Has(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
-            return new Issued(Pem.Of([certificate]), cluster, [.. given.OfType<string>().Select(one => AuthorityOf(one).ToPem())]);
+            using var certificate = LoadAuthority(cluster.GetSigningCertificate()).Issue(NodeKeys.ImportPublicKey(key), identity, names, Clock.GetUtcNow(), lifetime);
+            string?[] given = withKeys && identity.HasRole(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
+            return new IssuedCertificate(Pem.Export([certificate]), cluster, [.. given.OfType<string>().Select(one => LoadAuthority(one).ToPem())]);
         }
     }
 
-    public static string Revoked(string node, DateTimeOffset at) =>
-        $"The node {node} {WasRevoked} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
+    public static string FormatRevokedMessage(string node, DateTimeOffset at) =>
+        $"The node {node} {RevokedPhrase} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
     /// <summary>Requests a renewal only to learn whether this node is revoked. Returns a signer's revocation message, or null if there is none.</summary>
     public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
     {
-        var answers = await Task.WhenAll(Trust.Present.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(RefusalOfAsync));
-        return Array.Find(answers, said => said.Contains($"The node {Trust.Identity.Name} {WasRevoked}", StringComparison.Ordinal));
+        var answers = await Task.WhenAll(Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(GetRefusalAsync));
+        return Array.Find(answers, said => said.Contains($"The node {Trust.Identity.Name} {RevokedPhrase}", StringComparison.Ordinal));
 
-        async Task<string> RefusalOfAsync(TrustedNode signer)
+        async Task<string> GetRefusalAsync(TrustedNode signer)
         {
             try
             {
-                using var key = OwnKey();
-                using var client = new SignerClient(signer.Https, WhyNoSigner, RenewWithin);
-                await client.PostAsync<Issued>(JoinProtocol.Renew, RenewRequest.Of(key, hosts), cancel);
+                using var key = LoadNodeKey();
+                using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
+                await client.PostAsync<IssuedCertificate>(JoinProtocol.RenewPath, RenewRequest.Create(key, hosts), cancel);
                 return "";
             }
             catch (Exception e) when (e is StartException or TrustException or OperationCanceledException)
@@ -92,84 +92,84 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     }
 
     /// <summary>Creates the new CA that the cluster has requested. Null if none is requested or this node cannot sign.</summary>
-    public TrustCommand.Propose? Proposal()
+    public TrustCommand.Propose? CreateProposal()
     {
         lock (Gate)
         {
-            if (!Signs || Trust.Present.Cluster is not { WantsAuthority: true, Next: null } cluster) return null;
-            var next = AuthorityOf(cluster.Authority).Successor(AuthorityName, Clock.GetUtcNow());
+            if (!CanSign || Trust.Current.Cluster is not { WantsAuthority: true, Next: null } cluster) return null;
+            var next = LoadAuthority(cluster.Authority).CreateSuccessor(AuthorityName, Clock.GetUtcNow());
             var keys = cluster.Schedulers().ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Seal(next.ToPem(), node.Key));
-            return new TrustCommand.Propose(new NextAuthority(Pem.Of([next.Certificate]), keys, Signs: false), cluster.Version);
+            return new TrustCommand.Propose(new NextAuthority(Pem.Export([next.Certificate]), keys, Signs: false), cluster.Version);
         }
     }
 
     public override async Task<bool> RefreshAsync(CancellationToken cancel)
     {
         await CatchUpAsync(cancel);
-        if (!IsDue(Trust.Certificate)) return false;
-        using var key = OwnKey();
-        var issued = Signs ? Issue(NodeKeys.Of(key), hosts) : await AskSignersAsync(RenewRequest.Of(key, hosts), cancel);
-        Follow(issued.Cluster);
-        var text = Pem.Of(Pem.Certificates(issued.Certificate)[0], key);
-        var renewed = Pem.WithKey(text);
+        if (!NeedsRenewal(Trust.Certificate)) return false;
+        using var key = LoadNodeKey();
+        var issued = CanSign ? Issue(NodeKeys.ExportPublicKey(key), hosts) : await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel);
+        ApplyUpdate(issued.Cluster);
+        var text = Pem.ExportWithKey(Pem.ReadCertificates(issued.Certificate)[0], key);
+        var renewed = Pem.ReadCertificateWithKey(text);
         lock (Gate)
         {
             if (Trust.Check(renewed).Refusal is { } wrong) throw new TrustException($"The renewed certificate is invalid: {wrong}");
             PrivateFile.Write(Path.Combine(Folder, NodeFile), text);
-            Trust.Replace(Trust.Present with { Certificate = renewed });
+            Trust.Replace(Trust.Current with { Certificate = renewed });
         }
 
         return true;
     }
 
-    protected override NodeCredentials Prepare(ClusterTrust told)
+    protected override NodeCredentials PrepareCredentials(ClusterTrust told)
     {
         var nextKey = Path.Combine(Folder, NextKeyFile);
-        if (Signs && told.Authority != Trust.Present.Cluster.Authority)
+        if (CanSign && told.Authority != Trust.Current.Cluster.Authority)
         {
-            PrivateFile.Write(Path.Combine(Folder, KeyFile), AuthorityOf(told.Authority).ToPem());
+            PrivateFile.Write(Path.Combine(Folder, KeyFile), LoadAuthority(told.Authority).ToPem());
             File.Delete(nextKey);
         }
 
-        if (told.Next?.Sealed.GetValueOrDefault(NodeKeys.Of(Trust.Certificate)) is { } sealedKey)
+        if (told.Next?.Sealed.GetValueOrDefault(NodeKeys.ExportPublicKey(Trust.Certificate)) is { } sealedKey)
         {
-            using var key = OwnKey();
+            using var key = LoadNodeKey();
             PrivateFile.Write(nextKey, NodeKeys.Open(sealedKey, key));
         }
 
         WriteAuthorities(Folder, told);
-        return NodeCredentials.Of(Trust.Certificate, told);
+        return NodeCredentials.ForBuiltInAuthority(Trust.Certificate, told);
     }
 
     private static void WriteAuthorities(string folder, ClusterTrust cluster) =>
         PrivateFile.Write(Path.Combine(folder, AuthoritiesFile), cluster.Authority + cluster.Next?.Certificate);
 
-    private bool IsDue(X509Certificate2 own) =>
-        CertificateAuthority.IsDue(own, Clock.GetUtcNow())
-        || !hosts.All(host => NodeCredentials.Names(own, host))
-        || (Trust.Present is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
+    private bool NeedsRenewal(X509Certificate2 own) =>
+        CertificateAuthority.NeedsRenewal(own, Clock.GetUtcNow())
+        || !hosts.All(host => NodeCredentials.MatchesHost(own, host))
+        || (Trust.Current is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
 
     // During a CA rotation only known nodes are trusted, and the trust keeper may run on a node that joined while this one was offline.
     private async Task CatchUpAsync(CancellationToken cancel)
     {
-        var cluster = Trust.Present.Cluster;
+        var cluster = Trust.Current.Cluster;
         if (cluster.Version != unchanged.Version) unchanged = (cluster.Version, Clock.GetTimestamp());
-        if (!cluster.IsRolling() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter) return;
+        if (!cluster.IsRotating() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter) return;
         unchanged.Since = Clock.GetTimestamp();
-        using var key = OwnKey();
-        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name)) Follow((await AskSignersAsync(RenewRequest.Of(key, hosts), cancel)).Cluster);
+        using var key = LoadNodeKey();
+        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name)) ApplyUpdate((await RequestRenewalAsync(RenewRequest.Create(key, hosts), cancel)).Cluster);
     }
 
     // Uses HTTPS, because remoting rejects an expired certificate.
-    private async Task<Issued> AskSignersAsync(RenewRequest request, CancellationToken cancel)
+    private async Task<IssuedCertificate> RequestRenewalAsync(RenewRequest request, CancellationToken cancel)
     {
         var failures = new List<string>();
-        foreach (var signer in Trust.Present.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name))
+        foreach (var signer in Trust.Current.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name))
         {
-            using var client = new SignerClient(signer.Https, WhyNoSigner, RenewWithin);
+            using var client = new SignerClient(signer.Https, ValidateSigner, RenewTimeout);
             try
             {
-                return await client.PostAsync<Issued>(JoinProtocol.Renew, request, cancel);
+                return await client.PostAsync<IssuedCertificate>(JoinProtocol.RenewPath, request, cancel);
             }
             catch (StartException e)
             {
@@ -180,17 +180,17 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         throw new TrustException($"No node with the scheduler and api roles could renew this node's certificate. {string.Join(' ', failures).TrimEnd('.')}");
     }
 
-    private string? WhyNoSigner(X509Certificate2 shown) => Trust.Check(shown) switch
+    private string? ValidateSigner(X509Certificate2 shown) => Trust.Check(shown) switch
     {
-        { Identity: { } identity } => identity.Has(NodeRoles.Scheduler) ? null : "the node does not have the scheduler role",
+        { Identity: { } identity } => identity.HasRole(NodeRoles.Scheduler) ? null : "the node does not have the scheduler role",
         var check => check.Refusal,
     };
 
-    private ECDsa OwnKey() => TrustException.Reading(Path.Combine(Folder, NodeFile), Pem.Key);
+    private ECDsa LoadNodeKey() => TrustException.ReadFile(Path.Combine(Folder, NodeFile), Pem.ReadPrivateKey);
 
-    private CertificateAuthority AuthorityOf(string certificate) =>
+    private CertificateAuthority LoadAuthority(string certificate) =>
         new[] { KeyFile, NextKeyFile }.Select(name => Path.Combine(Folder, name)).Where(File.Exists)
-            .Select(path => TrustException.Reading(path, CertificateAuthority.FromPem))
-            .FirstOrDefault(authority => Pem.Of([authority.Certificate]) == certificate)
+            .Select(path => TrustException.ReadFile(path, CertificateAuthority.FromPem))
+            .FirstOrDefault(authority => Pem.Export([authority.Certificate]) == certificate)
         ?? throw new TrustException($"{Path.Combine(Folder, KeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node");
 }

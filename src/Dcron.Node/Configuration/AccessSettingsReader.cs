@@ -8,7 +8,7 @@ namespace Dcron.Node.Configuration;
 internal static class AccessSettingsReader
 {
     private static readonly Expected Domains = new("domain names", "[\"example.org\"]", text => Uri.CheckHostName(text) == UriHostNameType.Dns);
-    private static readonly Expected Networks = new("IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]", text => NetworkOf(text) is not null);
+    private static readonly Expected Networks = new("IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]", text => ParseNetwork(text) is not null);
 
     /// <param name="secured">Whether the node has a cluster certificate.</param>
     public static AccessSettings Read(SettingsReader root, bool secured, List<string> warnings)
@@ -20,19 +20,19 @@ internal static class AccessSettingsReader
         return new AccessSettings(keys.Text("mode") switch { "anonymous" => false, "auto" => secured, _ => true })
         {
             OpenMetrics = keys.IsOn("open-metrics"),
-            Proxies = [.. root.Each("dcron.http.proxies", Networks).Select(text => NetworkOf(text)!.Value)],
+            Proxies = [.. root.ReadValidatedList("dcron.http.proxies", Networks).Select(text => ParseNetwork(text)!.Value)],
             Restrictions = new Restrictions
             {
                 ProtectAdminPauses = keys.IsOn("protect-admin-pauses"),
                 RunDuringPause = keys.IsOn("limited.run-during-pause"),
                 IgnoreBlackouts = keys.IsOn("limited.ignore-blackouts"),
                 MaxPriority = keys.Number("limited.max-priority"),
-                OwnerEmailDomains = keys.Each("limited.owner-email-domains", Domains),
+                OwnerEmailDomains = keys.ReadValidatedList("limited.owner-email-domains", Domains),
             },
         };
     }
 
-    private static IPNetwork? NetworkOf(string text)
+    private static IPNetwork? ParseNetwork(string text)
     {
         if (IPNetwork.TryParse(text, out var network)) return network;
         if (!IPAddress.TryParse(text, out var address)) return null;

@@ -5,7 +5,7 @@ namespace Dcron.Node.Configuration;
 internal static class AkkaSections
 {
     // Sections in which Akka accepts user-defined keys.
-    private static readonly string[] Open =
+    private static readonly string[] OpenSections =
     [
         "akka.actor.deployment", "akka.actor.serializers", "akka.actor.serialization-bindings", "akka.actor.serialization-identifiers",
         "akka.actor.serialization-settings", "akka.cluster.role", "akka.coordinated-shutdown.phases", "akka.persistence.journal-plugin-fallback",
@@ -15,6 +15,6 @@ internal static class AkkaSections
     // A journal or snapshot plugin may also set any key of the plugins' shared fallback section.
     private static readonly string[] Plugins = ["akka.persistence.journal.", "akka.persistence.snapshot-store."];
 
-    public static bool IsOpen(string path) =>
-        Open.Any(section => HoconPath.IsUnder(path, section)) || Plugins.Any(p => path.StartsWith(p, StringComparison.Ordinal) && path.LastIndexOf('.') > p.Length);
+    public static bool AcceptsAnyKey(string path) =>
+        OpenSections.Any(section => HoconPath.IsUnder(path, section)) || Plugins.Any(p => path.StartsWith(p, StringComparison.Ordinal) && path.LastIndexOf('.') > p.Length);
 }

@@ -8,7 +8,7 @@ using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
-using Dcron.Core.Night;
+using Dcron.Core.RunReports;
 using Dcron.Core.Schedules;
 using Dcron.Node.Hocon;
 using MailKit.Security;
@@ -19,7 +19,7 @@ namespace Dcron.Node.Configuration;
 internal sealed class AlertSettingsReader(SettingsReader all)
 {
     // Slack splits a message near 4,000 characters, even inside a code block. Teams documents a 28 KB limit, but counts more than the request's size.
-    private const int SlackSize = 4000, TeamsSize = 20_000, LeastSize = 1000;
+    private const int SlackSize = 4000, TeamsSize = 20_000, MinSize = 1000;
 
     private static readonly TimeSpan Week = TimeSpan.FromDays(7);
 
@@ -27,18 +27,18 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         "a duration from 1m to 7d, or off", "4h", text => text is "" or "off" || Expected.Between(TimeSpan.FromMinutes(1), Week).Accepts(text));
 
     private static readonly Expected MaxSize =
-        new($"a size of at least {LeastSize} bytes, or 0 for no limit", "20kB", text => SizeOf(text) is 0 or >= LeastSize);
+        new($"a size of at least {MinSize} bytes, or 0 for no limit", "20kB", text => ParseSize(text) is 0 or >= MinSize);
 
     // Each of these types has a shorthand channel named after it, for setups that need only one.
-    internal static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
+    internal static readonly string[] ShorthandTypes = ["webhook", "slack", "teams", "email"];
 
-    private static readonly Expected Types = Expected.OneOf([.. Plain, "http"]);
-    private static readonly Expected Kinds = Expected.OneOf([.. AlertWords.Troubles.Select(AlertWords.Word)]);
+    private static readonly Expected Types = Expected.OneOf([.. ShorthandTypes, "http"]);
+    private static readonly Expected Kinds = Expected.OneOf([.. AlertWords.IncidentKinds.Select(AlertWords.ToName)]);
     private static readonly Expected Label = new("name=value, in quotes", "\"team=billing\"", text => JobLabel.TryParse(text, out _));
     private static readonly Expected Zone = new("an IANA time zone", "Europe/Berlin", text => TimeZones.Ids.Contains(text) || text == "UTC");
-    private static readonly Expected Mailboxes = new("email addresses", "[\"ops@example.org\"]", text => MailSender.Mailbox(text) is not null);
+    private static readonly Expected Mailboxes = new("email addresses", "[\"ops@example.org\"]", text => MailSender.ParseMailbox(text) is not null);
     private static readonly Expected Recipients =
-        new("email addresses, or the word owner", "[\"ops@example.org\", owner]", text => text == AlertChannel.OwnerWord || Mailboxes.Accepts(text));
+        new("email addresses, or the word owner", "[\"ops@example.org\", owner]", text => text == AlertChannel.OwnerKeyword || Mailboxes.Accepts(text));
 
     private static readonly Expected Names =
         new("job names, with * as a wildcard", "[\"payroll-*\"]", text => JobId.TryOf(text.Replace('*', 'x'), out _));
@@ -62,10 +62,10 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     public AlertSettings Read()
     {
         repeat = ReadRepeat(root, TimeSpan.Zero);
-        foreach (var type in Plain)
+        foreach (var type in ShorthandTypes)
             if (root.Under(type) is var keys && keys.Keys().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
-        ReadEach("channels", (name, keys) => ReadChannel(name, keys.Checked("type", Types, ""), keys));
-        ReadEach("letters", ReadLetter);
+        ReadEach("channels", (name, keys) => ReadChannel(name, keys.ReadValidated("type", Types, ""), keys));
+        ReadEach("letters", ReadDigest);
         var (heartbeat, second) = (root.Under("heartbeat"), TimeSpan.FromSeconds(1));
         return new AlertSettings
         {
@@ -73,13 +73,13 @@ internal sealed class AlertSettingsReader(SettingsReader all)
                 [.. channels], root.Duration("group-wait", TimeSpan.Zero, Week), root.Duration("retry-for", TimeSpan.Zero, Week),
                 root.Duration("node-grace", second, Week), root.Number("output-lines", 0, 100, 0)),
             Targets = targets,
-            Letters = letters,
+            Digests = letters,
             Zones = zones,
             MailServers = mailServers,
             KeyDir = root.Text("key-dir", "channel-keys"),
             ReadChannel = new ManagedChannelReader(all.Settings, DefaultSmtp).Read,
-            Heartbeat = heartbeat.IsSet("url") ? heartbeat.Url("url") : null,
-            HeartbeatEvery = heartbeat.Duration("every", second, Week),
+            HeartbeatUrl = heartbeat.IsSet("url") ? heartbeat.Url("url") : null,
+            HeartbeatInterval = heartbeat.Duration("every", second, Week),
             OutageGrace = root.Duration("outage-grace", second, Week),
         };
     }
@@ -87,13 +87,13 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private void ReadEach(string section, Action<string, SettingsReader> read)
     {
         var named = root.Under(section);
-        if (root.List(section) is [_, ..]) root.Complain(section, "must be a section with one subsection per name, not a value");
+        if (root.List(section) is [_, ..]) root.ReportProblem(section, "must be a section with one subsection per name, not a value");
         foreach (var name in named.Keys())
         {
-            if (!ChannelRules.IsName(name))
-                named.Complain(HoconPath.Shorten(name), "a name may contain only letters, digits, '_' and '-', up to 64 characters");
+            if (!ChannelRules.IsValidName(name))
+                named.ReportProblem(HoconPath.Shorten(name), "a name may contain only letters, digits, '_' and '-', up to 64 characters");
             else if (channels.Exists(other => other.Name == name))
-                named.Complain(name, "another channel or digest already has this name; choose a different one");
+                named.ReportProblem(name, "another channel or digest already has this name; choose a different one");
             else read(name, named.Under(name));
         }
     }
@@ -101,28 +101,28 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private void ReadChannel(string name, string type, SettingsReader keys)
     {
         if (type.Length == 0) return;
-        var zone = ZoneOf(keys);
+        var zone = ReadTimeZone(keys);
         zones[name] = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
         var quiet = QuietHours.Parse(keys.Text("quiet-hours"), zone);
-        if (quiet is null && keys.Text("quiet-hours").Length > 0) keys.Wrong("quiet-hours", "two different times of day", "\"22:00-07:00\"");
-        if (type == "email") mailServers[name] = MailServerOf(keys.Section("smtp"));
+        if (quiet is null && keys.Text("quiet-hours").Length > 0) keys.ReportInvalid("quiet-hours", "two different times of day", "\"22:00-07:00\"");
+        if (type == "email") mailServers[name] = ReadMailServer(keys.Section("smtp"));
         else targets[name] = ReadTarget(type, keys);
 
         // A grouped recovery would resolve the incident of its first job only.
-        var groups = targets.GetValueOrDefault(name) is { } target && TemplateForm.Resolves(target) ? "off" : "on";
+        var groups = targets.GetValueOrDefault(name) is { } target && TemplatePayload.ResolvesIncidents(target) ? "off" : "on";
         channels.Add(new AlertChannel(name, type, keys.Number("per-hour", 1, 1_000_000, PerHour))
         {
-            To = type == "email" ? ReadTo(keys, Recipients) : [],
-            Jobs = keys.Each("jobs", Names),
+            To = type == "email" ? ReadRecipients(keys, Recipients) : [],
+            Jobs = keys.ReadValidatedList("jobs", Names),
             Labels = ReadLabels(keys, "labels"),
             ExceptLabels = ReadLabels(keys, "except-labels"),
             Owners = keys.List("owners"),
-            Kinds = [.. AlertWords.Troubles.IntersectBy(keys.Each("kinds", Kinds), AlertWords.Word)],
+            Kinds = [.. AlertWords.IncidentKinds.IntersectBy(keys.ReadValidatedList("kinds", Kinds), AlertWords.ToName)],
             Quiet = quiet,
-            Groups = keys.Checked("group", Expected.OnOff, groups) is "on" or "true",
+            GroupsAlerts = keys.ReadValidated("group", Expected.OnOff, groups) is "on" or "true",
             Repeat = ReadRepeat(keys, repeat),
         });
-        if (name != type || root.Under("channels").Keys().Contains(name)) keys.Close();
+        if (name != type || root.Under("channels").Keys().Contains(name)) keys.RejectUnknownKeys();
     }
 
     // A missing URL is reported as a problem, so the node does not start with a null one.
@@ -133,61 +133,61 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         return new HttpTarget
         {
             Url = keys.Url("url")!,
-            Headers = keys.Parsed("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
+            Headers = keys.ParseOrReport("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
             Secret = keys.Text("secret"),
-            Method = isCustom ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
-            Body = isCustom ? keys.Parsed("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
-            MaxSize = SizeOf(keys.Checked("max-size", MaxSize, $"{defaultMaxSize}")) ?? 0,
+            Method = isCustom ? HttpMethod.Parse(keys.ReadValidated("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
+            Body = isCustom ? keys.ParseOrReport("body", () => DkronTemplate.Parse(keys.Text("body"), TemplatePayload.Variables)) : null,
+            MaxSize = ParseSize(keys.ReadValidated("max-size", MaxSize, $"{defaultMaxSize}")) ?? 0,
             ReturnsErrorCodes = type == "slack",
         };
     }
 
-    private void ReadLetter(string name, SettingsReader keys)
+    private void ReadDigest(string name, SettingsReader keys)
     {
-        var (at, zone, window) = (keys.Text("at"), ZoneOf(keys), keys.Text("window", NightWindow.Default));
+        var (at, zone, window) = (keys.Text("at"), ReadTimeZone(keys), keys.Text("window", RunReportWindow.Default));
         var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
         var now = TimeProvider.System.GetUtcNow();
         if (!ScheduleParser.TryParse(cron, zone, JobId.Of("letter"), out var schedule, out _) || schedule.Next(DateTimeOffset.UnixEpoch) is null)
-            keys.Wrong("at", "a time of day or a cron schedule", "\"07:30\"");
+            keys.ReportInvalid("at", "a time of day or a cron schedule", "\"07:30\"");
         var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
-        if (!NightWindow.TryParse(window, now, clock, out _, out _)) keys.Wrong("window", $"a time such as {NightWindow.Examples}");
+        if (!RunReportWindow.TryParse(window, now, clock, out _, out _)) keys.ReportInvalid("window", $"a time such as {RunReportWindow.Examples}");
         var (labels, owner) = (keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [], keys.Text("owner"));
         letters[name] = new DigestSettings(window, clock, labels.IsEmpty ? null : labels[0], owner.Length > 0 ? owner : null);
-        mailServers[name] = MailServerOf(null);
+        mailServers[name] = ReadMailServer(null);
         channels.Add(new AlertChannel(name, "letter", PerHour)
         {
-            Letter = schedule,
-            To = ReadTo(keys, Mailboxes),
+            Digest = schedule,
+            To = ReadRecipients(keys, Mailboxes),
             Labels = labels,
             Owners = keys.List("owner"),
         });
-        keys.Close();
+        keys.RejectUnknownKeys();
     }
 
     private static TimeSpan ReadRepeat(SettingsReader keys, TimeSpan otherwise) =>
-        keys.Checked("repeat", Repeat, "") is { Length: > 0 } text ? Quantity.Duration(text) ?? TimeSpan.Zero : otherwise;
+        keys.ReadValidated("repeat", Repeat, "") is { Length: > 0 } text ? Quantity.Duration(text) ?? TimeSpan.Zero : otherwise;
 
     // The unit is optional here.
-    private static int? SizeOf(string text) => (Quantity.Bytes(text) ?? Quantity.Bytes(text + "B")) is { } bytes ? (int)Math.Min(bytes, int.MaxValue) : null;
+    private static int? ParseSize(string text) => (Quantity.Bytes(text) ?? Quantity.Bytes(text + "B")) is { } bytes ? (int)Math.Min(bytes, int.MaxValue) : null;
 
-    private string ZoneOf(SettingsReader keys) => keys.Checked("timezone", Zone, root.Checked("timezone", Zone, "UTC"));
+    private string ReadTimeZone(SettingsReader keys) => keys.ReadValidated("timezone", Zone, root.ReadValidated("timezone", Zone, "UTC"));
 
-    private static ImmutableArray<string> ReadTo(SettingsReader keys, Expected expected)
+    private static ImmutableArray<string> ReadRecipients(SettingsReader keys, Expected expected)
     {
-        if (keys.List("to").IsEmpty) keys.Wrong("to", expected.What, expected.Example);
-        return [.. keys.Each("to", expected).Distinct()];
+        if (keys.List("to").IsEmpty) keys.ReportInvalid("to", expected.What, expected.Example);
+        return [.. keys.ReadValidatedList("to", expected).Distinct()];
     }
 
     private static ImmutableArray<JobLabel> ReadLabels(SettingsReader keys, string key) =>
-        [.. keys.Each(key, Label).Select(text => JobLabel.TryParse(text, out var label) ? label : default)];
+        [.. keys.ReadValidatedList(key, Label).Select(text => JobLabel.TryParse(text, out var label) ? label : default)];
 
     // A channel's own server inherits no credential, because that would be sent to another host.
-    private SmtpSettings MailServerOf(SettingsReader? own)
+    private SmtpSettings ReadMailServer(SettingsReader? own)
     {
         var shared = root.Under("smtp");
         if (own?.Keys().Any() != true) return DefaultSmtp ??= ReadSmtp(shared, shared, shared.Path);
         var server = ReadSmtp(own, shared, "smtp");
-        own.Close();
+        own.RejectUnknownKeys();
         return server;
     }
 
@@ -195,11 +195,11 @@ internal sealed class AlertSettingsReader(SettingsReader all)
     private static SmtpSettings ReadSmtp(SettingsReader keys, SettingsReader shared, string section)
     {
         if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown)
-            keys.Wrong("host", "the mail server's host name, without a port", "smtp.example.org");
-        var from = MailSender.Mailbox(keys.Text("from"));
-        if (from is null) keys.Wrong("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
-        if (keys.Text("user").Length == 0 && keys.Text("password").Length > 0) keys.Wrong("user", "the user name for the configured password", "dcron");
-        var (security, port) = keys.Checked("security", Expected.OneOf("starttls", "tls", "none"), "starttls") switch
+            keys.ReportInvalid("host", "the mail server's host name, without a port", "smtp.example.org");
+        var from = MailSender.ParseMailbox(keys.Text("from"));
+        if (from is null) keys.ReportInvalid("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
+        if (keys.Text("user").Length == 0 && keys.Text("password").Length > 0) keys.ReportInvalid("user", "the user name for the configured password", "dcron");
+        var (security, port) = keys.ReadValidated("security", Expected.OneOf("starttls", "tls", "none"), "starttls") switch
         {
             "tls" => (SecureSocketOptions.SslOnConnect, 465),
             "none" => (SecureSocketOptions.None, 25),
@@ -215,7 +215,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
             User = keys.Text("user"),
             Password = keys.Text("password"),
             Authorities = shared.FilePath("ca-file") is { } file ? ReadAuthorities(shared, file) : "",
-            HeloName = shared.Checked("helo-name", HeloName, ""),
+            HeloName = shared.ReadValidated("helo-name", HeloName, ""),
             OAuth = keys == shared ? ReadOAuth(keys, keys.Under("oauth")) : null,
         };
     }
@@ -225,11 +225,11 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         if (keys.Keys().All(key => keys.List(key).IsEmpty)) return null;
         // The request carries the client secret.
         if (!Uri.TryCreate(keys.Text("token-url"), UriKind.Absolute, out var url) || !(url.Scheme == "https" || url is { Scheme: "http", IsLoopback: true }))
-            keys.Wrong("token-url", "an https URL", "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"");
-        if (keys.Text("client-id").Length == 0) keys.Wrong("client-id", "the ID of the OAuth client");
-        if (keys.Text("client-secret").Length == 0) keys.Wrong("client-secret", "the secret of the OAuth client");
-        if (smtp.Text("password").Length > 0) smtp.Complain("password", "cannot be combined with oauth; remove one of them");
-        else if (smtp.Text("user").Length == 0) smtp.Wrong("user", "the mailbox that the OAuth client sends from", "\"dcron@example.org\"");
+            keys.ReportInvalid("token-url", "an https URL", "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"");
+        if (keys.Text("client-id").Length == 0) keys.ReportInvalid("client-id", "the ID of the OAuth client");
+        if (keys.Text("client-secret").Length == 0) keys.ReportInvalid("client-secret", "the secret of the OAuth client");
+        if (smtp.Text("password").Length > 0) smtp.ReportProblem("password", "cannot be combined with oauth; remove one of them");
+        else if (smtp.Text("user").Length == 0) smtp.ReportInvalid("user", "the mailbox that the OAuth client sends from", "\"dcron@example.org\"");
         return new OAuthSettings { TokenUrl = url!, ClientId = keys.Text("client-id"), ClientSecret = keys.Text("client-secret"), Scope = keys.Text("scope") };
     }
 
@@ -243,7 +243,7 @@ internal sealed class AlertSettingsReader(SettingsReader all)
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            keys.Wrong("ca-file", $"a file of PEM certificates ({e.Message})", "/etc/dcron/mail-ca.pem");
+            keys.ReportInvalid("ca-file", $"a file of PEM certificates ({e.Message})", "/etc/dcron/mail-ca.pem");
             return "";
         }
     }

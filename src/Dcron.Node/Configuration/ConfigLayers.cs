@@ -8,10 +8,10 @@ internal static class ConfigLayers
 {
     public const string DataDirKey = "dcron.data-dir";
 
-    private static readonly Lazy<Settings> Below = new(() => new Settings(References().Concat(Base())));
+    private static readonly Lazy<Settings> DefaultSettings = new(() => new Settings(LoadReferences().Concat(LoadAkkaBase())));
 
-    /// <summary><see cref="References"/> and <see cref="Base"/>, merged.</summary>
-    public static IEnumerable<Setting> Defaults => Below.Value.All;
+    /// <summary><see cref="LoadReferences"/> and <see cref="LoadAkkaBase"/>, merged.</summary>
+    public static IEnumerable<Setting> Defaults => DefaultSettings.Value.All;
 
     /// <summary>Loads the files in order. Each can refer to the defaults, to <paramref name="earlier"/> and to the files before it.</summary>
     /// <exception cref="ConfigException">A file is missing or invalid.</exception>
@@ -28,8 +28,8 @@ internal static class ConfigLayers
     }
 
     /// <summary>The settings that differ from the defaults.</summary>
-    public static IEnumerable<Setting> BeyondDefaults(Settings settings) =>
-        settings.All.Where(setting => !setting.IsEmptySection && Below.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon());
+    public static IEnumerable<Setting> GetNonDefault(Settings settings) =>
+        settings.All.Where(setting => !setting.IsEmptySection && DefaultSettings.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon());
 
     /// <summary>The absolute path of the data directory, from the last setting that names it or else the default.</summary>
     /// <exception cref="ConfigException">The value is not a valid path.</exception>
@@ -40,12 +40,12 @@ internal static class ConfigLayers
     };
 
     /// <summary>Every dcron.* key with its default.</summary>
-    public static List<Setting> References() =>
+    public static List<Setting> LoadReferences() =>
     [
         .. HoconFile.ReadResource(typeof(IDcronClient).Assembly, "Dcron.Actors.reference.conf"),
         .. HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.reference.conf"),
     ];
 
     /// <summary>Dcron's Akka settings: an embedded copy of hocon/dcron.conf, so that a configuration that does not include it is still safe.</summary>
-    public static IReadOnlyList<Setting> Base() => HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
+    public static IReadOnlyList<Setting> LoadAkkaBase() => HoconFile.ReadResource(typeof(ConfigLayers).Assembly, "Dcron.Node.dcron.conf");
 }

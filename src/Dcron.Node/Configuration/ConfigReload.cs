@@ -25,9 +25,9 @@ internal static class ConfigReload
 
     private static readonly ImmutableArray<string> Sections = [Tags, Limits, AlertSettings.Section, "dcron.log.level", .. RunnerSections];
 
-    public static bool IsReloadable(string path) => Sections.Any(section => IsIn(path, section));
+    public static bool IsReloadable(string path) => Sections.Any(section => IsInSection(path, section));
 
-    public static bool IsIn(string path, string section) => path == section || HoconPath.IsUnder(path, section);
+    public static bool IsInSection(string path, string section) => path == section || HoconPath.IsUnder(path, section);
 
     /// <summary>The keys that were added, removed or changed, in order.</summary>
     public static List<string> ChangedKeys(NodeConfig before, NodeConfig after) =>
@@ -44,10 +44,10 @@ internal static class ConfigReload
         if (running.Given.Find(TrustSettings.ClusterKey)?.Text != read.Given.Find(TrustSettings.ClusterKey)?.Text)
         {
             throw new ConfigException(TrustSettings.ClusterKey,
-                $"has changed, so these settings belong to another cluster. Check that {NodeFile.In(running.DataDir)} is intact, or restart the node");
+                $"has changed, so these settings belong to another cluster. Check that {NodeFile.GetPath(running.DataDir)} is intact, or restart the node");
         }
 
-        if (!read.Tags.SequenceEqual(running.Tags) && CallRules.RefuseTags(read.Tags) is { } why) throw new ConfigException(Tags, why);
+        if (!read.Tags.SequenceEqual(running.Tags) && LinkAdmissionRules.WhyInvalidTags(read.Tags) is { } why) throw new ConfigException(Tags, why);
     }
 
     /// <summary><paramref name="running"/> with the reloadable settings of <paramref name="read"/>.</summary>
@@ -55,8 +55,8 @@ internal static class ConfigReload
     {
         var given = new Settings(
             running.Given.All.Where(setting => !IsReloadable(setting.Path)).Concat(read.Given.All.Where(setting => IsReloadable(setting.Path))));
-        var tags = TagsOf(running, read);
-        var agreed = AgreedOf(running).SetItems(AgreedKeys.Of(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key)));
+        var tags = MergeTags(running, read);
+        var agreed = GetAgreedSettings(running).SetItems(AgreedKeys.Collect(new SettingsReader(given), running.Roles).Where(setting => IsReloadable(setting.Key)));
         var roles = new Setting(TrustSettings.RolesKey, null, [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)], "derived");
         var hocon = Sections.Add("akka.loglevel").Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
         return running with
@@ -71,7 +71,7 @@ internal static class ConfigReload
 
     /// <summary>Adapts <paramref name="read"/> for a process that has already started its log and its crontabs with a <see cref="FallbackConfig"/>.</summary>
     /// <exception cref="ConfigException">The process cannot continue as that node.</exception>
-    public static NodeConfig Resume(NodeConfig fallback, NodeConfig read)
+    public static NodeConfig ResumeFromFallback(NodeConfig fallback, NodeConfig read)
     {
         if ((fallback.Name, fallback.DataDir) != (read.Name, read.DataDir))
             throw new ConfigException(fallback.Name != read.Name ? TrustSettings.NameKey : ConfigLayers.DataDirKey, "has changed. Restart the node");
@@ -80,14 +80,14 @@ internal static class ConfigReload
         return read with { Given = given, Crontabs = fallback.Crontabs, Telemetry = null };
 
         static bool IsInUse(string path) => !IsReloadable(path) && path != FallbackConfig.ConnectorsKey
-            && (IsIn(path, "dcron.crontabs") || IsIn(path, "dcron.executor") || IsIn(path, "dcron.log") || IsIn(path, "dcron.telemetry"));
+            && (IsInSection(path, "dcron.crontabs") || IsInSection(path, "dcron.executor") || IsInSection(path, "dcron.log") || IsInSection(path, "dcron.telemetry"));
     }
 
-    public static ImmutableSortedDictionary<string, string> AgreedOf(NodeConfig config) =>
+    public static ImmutableSortedDictionary<string, string> GetAgreedSettings(NodeConfig config) =>
         NodeRoles.SettingsOf(config.Hocon.GetStringList(TrustSettings.RolesKey));
 
     // Connectors are loaded only at startup, so their tag must not change on a reload.
-    private static ImmutableSortedDictionary<string, string> TagsOf(NodeConfig running, NodeConfig read)
+    private static ImmutableSortedDictionary<string, string> MergeTags(NodeConfig running, NodeConfig read)
     {
         var tags = read.Tags.Remove(ConnectorTag.Name);
         if (running.Tags.TryGetValue(ConnectorTag.Name, out var connectors)) tags = tags.Add(ConnectorTag.Name, connectors);

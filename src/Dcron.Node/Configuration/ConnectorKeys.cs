@@ -9,7 +9,7 @@ namespace Dcron.Node.Configuration;
 internal static class ConnectorKeys
 {
     /// <summary>Adds the connectors tag to an executor's tags if the connectors are installed.</summary>
-    public static ImmutableSortedDictionary<string, string> Tagged(ImmutableSortedDictionary<string, string> tags, SettingsReader keys)
+    public static ImmutableSortedDictionary<string, string> AddConnectorTag(ImmutableSortedDictionary<string, string> tags, SettingsReader keys)
     {
         try
         {
@@ -17,7 +17,7 @@ internal static class ConnectorKeys
         }
         catch (ConnectorException fault)
         {
-            keys.Complain(ConnectorFolder.Key, fault.Message);
+            keys.ReportProblem(ConnectorFolder.Key, fault.Message);
             return tags;
         }
     }

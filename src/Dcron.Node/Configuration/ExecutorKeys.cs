@@ -13,11 +13,11 @@ internal static class ExecutorKeys
 
     private const string Allow = "dcron.executor.allow.", Limits = "dcron.executor.limits.", LabelSection = "dcron.executor.allow-by-label";
 
-    private static readonly string[] Lists = ["kinds", "labels", "users", "programs", "commands", "environment", "folders", "urls"];
+    private static readonly string[] AllowListNames = ["kinds", "labels", "users", "programs", "commands", "environment", "folders", "urls"];
 
     private static readonly Expected Label = new("a label as name=value", "\"team=db\"", text => JobLabel.TryParse(text, out _));
 
-    private static readonly Dictionary<string, Expected> Entries = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> EntryRules = new(StringComparer.Ordinal)
     {
         [Allow + "kinds"] = Expected.OneOf([ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName, .. ConnectorKind.Names]),
         [Allow + "labels"] = Label,
@@ -30,7 +30,7 @@ internal static class ExecutorKeys
             text => text.Split('/') is [[.. var scheme, ':'], "", not "", ..] && IsScheme(scheme) && !text.Contains('?')),
     };
 
-    private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> ValueRules = new(StringComparer.Ordinal)
     {
         [Limits + "memory"] = new("0B, or at least 4MiB", "512MiB", text => Quantity.Bytes(text) is 0 or >= 4 << 20),
         ["dcron.executor.return-grace"] = new("at least 5s", "60s", text => Quantity.Duration(text) >= TimeSpan.FromSeconds(5)),
@@ -54,10 +54,10 @@ internal static class ExecutorKeys
         if (setting.Path != LabelSection && !HoconPath.IsUnder(setting.Path, LabelSection)) return CheckAs(setting.Path, setting);
         if (setting is { Path: LabelSection, IsEmptySection: true }) return [];
         return HoconPath.Split(setting.Path) is [_, _, _, var label, var list] && Label.Accepts(label) && !label.StartsWith('!')
-            && Lists.Contains(list) && setting.List is not null
+            && AllowListNames.Contains(list) && setting.List is not null
             ? CheckAs(Allow + list, setting)
             : [setting.Invalid(
-                $"a label as name=value, containing lists named {string.Join(", ", Lists)}",
+                $"a label as name=value, containing lists named {string.Join(", ", AllowListNames)}",
                 $"{LabelSection} {{ \"team=db\" {{ users = [postgres] }} }}")];
     }
 
@@ -67,8 +67,8 @@ internal static class ExecutorKeys
             return [setting.Invalid("kill or wait, because on Windows a command cannot be handed to the node's next process", "kill")];
         if (path == Allow + "commands" && setting.List is { Length: > 1 } commands && commands.Contains("*"))
             return [setting.Invalid("complete commands, or * alone", "[\"df -h\"]")];
-        if (Entries.TryGetValue(path, out var entry)) return CheckEntries(setting, entry);
-        return Values.TryGetValue(path, out var value) && !value.Accepts(setting.Show()) ? [setting.Invalid(value.What, value.Example)] : [];
+        if (EntryRules.TryGetValue(path, out var entry)) return CheckEntries(setting, entry);
+        return ValueRules.TryGetValue(path, out var value) && !value.Accepts(setting.Show()) ? [setting.Invalid(value.What, value.Example)] : [];
     }
 
     private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected)

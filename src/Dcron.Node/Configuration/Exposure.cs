@@ -3,17 +3,17 @@ namespace Dcron.Node.Configuration;
 /// <summary>Finds configurations that let other users of the machine read or run more than they should.</summary>
 internal static class Exposure
 {
-    private const UnixFileMode Others = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
+    private const UnixFileMode OtherPermissions = UnixFileMode.OtherRead | UnixFileMode.OtherWrite | UnixFileMode.OtherExecute;
 
     /// <summary>Describes each problem with its remedy.</summary>
-    public static IEnumerable<string> Of(NodeConfig config, bool isRoot)
+    public static IEnumerable<string> FindProblems(NodeConfig config, bool isRoot)
     {
         if (OperatingSystem.IsWindows()) yield break;
-        if (IsOpen(config.DataDir))
+        if (IsAccessibleToOthers(config.DataDir))
             yield return $"other users can open the data directory, which holds commands and their output. Run 'chmod o= {config.DataDir}', and reload";
 
         // Without a certificate, the cluster port accepts every local user too.
-        var runsOthersLines = config.Crontabs is { Spool: not null } or { System.IsEmpty: false };
+        var runsOthersLines = config.Crontabs is { SpoolDirectory: not null } or { SystemPaths.IsEmpty: false };
         if (isRoot && runsOthersLines && !config.IsFallback && (config.Trust is null || !config.Access.Required))
         {
             var remedy = config.Trust is null ? "Stop the node and run 'dcrond init'" : "Remove dcron.auth.mode = anonymous, and restart the node";
@@ -22,11 +22,11 @@ internal static class Exposure
     }
 
     [System.Runtime.Versioning.UnsupportedOSPlatform("windows")]
-    private static bool IsOpen(string directory)
+    private static bool IsAccessibleToOthers(string directory)
     {
         try
         {
-            return (File.GetUnixFileMode(directory) & Others) != UnixFileMode.None;
+            return (File.GetUnixFileMode(directory) & OtherPermissions) != UnixFileMode.None;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -16,21 +16,21 @@ internal sealed class FallbackConfig
     private const string Origin = "fallback", Tls = "dcron.http.tls", Trust = "dcron.trust";
 
     // These decide what runs and with which restrictions, so they never fall back. Older values could run what the operator has just removed or forbidden.
-    private static readonly string[] Own = ["dcron.crontabs", "dcron.executor", ConfigLayers.DataDirKey, TrustSettings.RolesKey];
+    private static readonly string[] CurrentOnlySections = ["dcron.crontabs", "dcron.executor", ConfigLayers.DataDirKey, TrustSettings.RolesKey];
 
-    private static readonly string[] Replaceable =
+    private static readonly string[] ReplaceableSections =
     [
         AlertSettings.Section, "dcron.log", "dcron.scheduler", "dcron.cluster.name", TrustSettings.NameKey, "dcron.node.drain-timeout", "dcron.http.host",
         "dcron.http.port", "dcron.http.public-url", "dcron.auth.mode", NodePorts.ProbeHostKey, NodePorts.ProbePortKey, $"{NodeAddress.Remoting}.port",
     ];
 
     // The executor derives from these sections which key files and credential variables it hides from jobs.
-    private static readonly string[] Credentials = [Trust, Tls, "dcron.postgresql", "dcron.history", "akka.persistence"];
+    private static readonly string[] CredentialSections = [Trust, Tls, "dcron.postgresql", "dcron.history", "akka.persistence"];
 
     // A problem with one of these keys concerns the files that it names, not its value.
     private static readonly string[] FileKeys = [$"{Tls}.certificate", TrustSettings.ClusterKey, TrustSettings.CertificateKey, ConnectorsKey];
 
-    private readonly List<string> invalid;
+    private readonly List<string> invalidKeys;
     private readonly List<Setting> given;
     private readonly List<Setting> lastValid;
     private readonly LastValidSettings? saved;
@@ -38,37 +38,37 @@ internal sealed class FallbackConfig
 
     private FallbackConfig(ConfigException error, IReadOnlyCollection<string> files, List<Setting> overlays)
     {
-        var current = Try(() => GivenSettings.Of(files, overlays, []));
-        List<Setting> readable = current ?? [.. files.SelectMany(file => Try(() => ConfigLayers.Load([file])) ?? []), .. overlays];
+        var current = NullIfInvalid(() => GivenSettings.Load(files, overlays, []));
+        List<Setting> readable = current ?? [.. files.SelectMany(file => NullIfInvalid(() => ConfigLayers.Load([file])) ?? []), .. overlays];
         var dataDir = ConfigLayers.DataDirOf(CrontabKeys.WithWritableDataDir(readable, []));
         isParsed = current is not null;
         // A file that cannot be parsed may be the node.conf of the data directory.
-        if (!isParsed) dataDir = files.Select(file => Path.GetDirectoryName(Path.GetFullPath(file))!).Prepend(dataDir).FirstOrDefault(IsOfTheseFiles) ?? "";
+        if (!isParsed) dataDir = files.Select(file => Path.GetDirectoryName(Path.GetFullPath(file))!).Prepend(dataDir).FirstOrDefault(MatchesFingerprint) ?? "";
         saved = dataDir.Length > 0 ? LastValidSettings.Read(dataDir) : null;
-        invalid = isParsed ? [.. error.Problems.Select(problem => problem.Field).Except(FileKeys)] : [];
-        given = [.. current ?? [.. saved?.Settings ?? [], .. overlays], Set(ConfigLayers.DataDirKey, dataDir)];
-        lastValid = [.. saved?.Settings ?? [], .. (saved is null ? given : overlays).Where(setting => !invalid.Contains(setting.Path))];
+        invalidKeys = isParsed ? [.. error.Problems.Select(problem => problem.Field).Except(FileKeys)] : [];
+        given = [.. current ?? [.. saved?.Settings ?? [], .. overlays], CreateSetting(ConfigLayers.DataDirKey, dataDir)];
+        lastValid = [.. saved?.Settings ?? [], .. (saved is null ? given : overlays).Where(setting => !invalidKeys.Contains(setting.Path))];
 
-        bool IsOfTheseFiles(string folder) => LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.FingerprintOf(files, folder);
+        bool MatchesFingerprint(string folder) => LastValidSettings.Read(folder)?.Fingerprint == LastValidSettings.FingerprintOf(files, folder);
     }
 
     /// <summary>Returns null if the node has not watched crontabs before, watches none now, or the error may concern its crontabs.</summary>
-    public static NodeConfig? For(
+    public static NodeConfig? TryCreate(
         ConfigException error, IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null) =>
-        Try(() => new FallbackConfig(error, files, NodeConfig.OverlaysOf(options, environment)).Build(host));
+        NullIfInvalid(() => new FallbackConfig(error, files, NodeConfig.ReadOverlays(options, environment)).Build(host));
 
     private NodeConfig? Build(HostIdentity? host)
     {
-        if ((!isParsed && saved is null) || Concerns("crontabs", "executor", "allow")) return null;
+        if ((!isParsed && saved is null) || HasErrorIn("crontabs", "executor", "allow")) return null;
         var all = new Settings(ConfigLayers.Defaults.Concat(given));
-        var (trust, https) = Certificates(all);
-        var name = all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !Concerns("node") ? known : saved?.Name;
+        var (trust, https) = LoadCertificates(all);
+        var name = all.Find(TrustSettings.NameKey)?.Text is { Length: > 0 } known && !HasErrorIn("node") ? known : saved?.Name;
         if (Read(name, host) is not { Crontabs.WatchesAny: true } config || !Directory.Exists(config.CrontabFolder)) return null;
 
         // The operator may have intended more protection than the last valid settings have, so the port then stays on loopback and reveals no details.
-        var isInDoubt = !isParsed || Concerns("http", "auth", "trust", "security");
+        var isInDoubt = !isParsed || HasErrorIn("http", "auth", "trust", "security");
         var needsTls = AsksForTls(given) || (isInDoubt && AsksForTls(lastValid));
-        var credentials = new Settings(lastValid.Concat(given).Where(setting => Credentials.Any(section => HoconPath.IsUnder(setting.Path, section))));
+        var credentials = new Settings(lastValid.Concat(given).Where(setting => CredentialSections.Any(section => HoconPath.IsUnder(setting.Path, section))));
         return config with
         {
             IsFallback = true,
@@ -86,32 +86,32 @@ internal sealed class FallbackConfig
     private NodeConfig? Read(string? name, HostIdentity? host)
     {
         List<Setting>[] sources = [given, lastValid, []];
-        var steps = Replaceable.ToDictionary(section => section, section => Concerns(HoconPath.Split(section)[1]) ? 1 : 0);
-        List<Setting> unused = [Set("dcron.cluster.alone", "on"), Set("dcron.security.allow-insecure", "on"), Set(ConnectorsKey, "off")];
-        if (name is not null) unused.Add(Set(TrustSettings.NameKey, name));
+        var steps = ReplaceableSections.ToDictionary(section => section, section => HasErrorIn(HoconPath.Split(section)[1]) ? 1 : 0);
+        List<Setting> unused = [CreateSetting("dcron.cluster.alone", "on"), CreateSetting("dcron.security.allow-insecure", "on"), CreateSetting(ConnectorsKey, "off")];
+        if (name is not null) unused.Add(CreateSetting(TrustSettings.NameKey, name));
         while (true)
         {
             try
             {
-                var chosen = steps.SelectMany(step => In(sources[step.Value], step.Key));
-                return NodeConfig.Of([.. Own.SelectMany(section => In(given, section)), .. chosen, .. unused], isDraft: false, host);
+                var chosen = steps.SelectMany(step => FilterBySection(sources[step.Value], step.Key));
+                return NodeConfig.FromSettings([.. CurrentOnlySections.SelectMany(section => FilterBySection(given, section)), .. chosen, .. unused], isDraft: false, host);
             }
             catch (ConfigException e)
             {
-                var section = Array.Find(Replaceable, one => ConfigReload.IsIn(e.Problems[0].Field, one));
+                var section = Array.Find(ReplaceableSections, one => ConfigReload.IsInSection(e.Problems[0].Field, one));
                 if (section is null || ++steps[section] == sources.Length) return null;
             }
         }
     }
 
     // Also matches a misspelled section, such as dcron.exector, and one without the leading "dcron".
-    private bool Concerns(params string[] sections) => invalid.Exists(key => HoconPath.Split(key).Take(2).Any(word => NearestWord.Of(word, sections) != null));
+    private bool HasErrorIn(params string[] sections) => invalidKeys.Exists(key => HoconPath.Split(key).Take(2).Any(word => NearestWord.Find(word, sections) != null));
 
-    private static (TrustFiles? Trust, CertificateFiles? Https) Certificates(Settings all)
+    private static (TrustFiles? Trust, CertificateFiles? Https) LoadCertificates(Settings all)
     {
         var trust = new TrustSettings(new SettingsReader(all)).Open();
         var keys = new SettingsReader(all);
-        if (new TrustSettings(keys).Https() is { } https && keys.ProblemCount == 0) return (trust, https);
+        if (new TrustSettings(keys).ReadHttpsFiles() is { } https && keys.ProblemCount == 0) return (trust, https);
         if (trust is not null || !keys.IsSet(TrustSettings.ClusterKey)) return (trust, null);
 
         // The node's certificate is enough for HTTPS if another file of its directory is damaged.
@@ -129,13 +129,13 @@ internal sealed class FallbackConfig
     }
 
     private static bool AsksForTls(List<Setting> settings) =>
-        In(settings, Tls).Concat(In(settings, Trust)).Any(setting => setting.Text?.Length > 0 && setting.Path != TrustSettings.LifetimeKey);
+        FilterBySection(settings, Tls).Concat(FilterBySection(settings, Trust)).Any(setting => setting.Text?.Length > 0 && setting.Path != TrustSettings.LifetimeKey);
 
-    private static IEnumerable<Setting> In(List<Setting> settings, string section) => settings.Where(setting => ConfigReload.IsIn(setting.Path, section));
+    private static IEnumerable<Setting> FilterBySection(List<Setting> settings, string section) => settings.Where(setting => ConfigReload.IsInSection(setting.Path, section));
 
-    private static Setting Set(string path, string text) => new(path, text, null, Origin);
+    private static Setting CreateSetting(string path, string text) => new(path, text, null, Origin);
 
-    private static T? Try<T>(Func<T?> read)
+    private static T? NullIfInvalid<T>(Func<T?> read)
         where T : class
     {
         try

@@ -7,18 +7,18 @@ internal static class GivenSettings
 {
     /// <summary>Loads the files, then the data directory's node.conf unless it is among them, then the overlays.</summary>
     // A node secured by init or join must not start unauthenticated because its service still names the old files.
-    public static List<Setting> Of(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
+    public static List<Setting> Load(IReadOnlyCollection<string> files, List<Setting> overlays, List<string> warnings)
     {
         var named = ConfigLayers.Load(files);
         var dataDir = ConfigLayers.DataDirOf(named.Concat(overlays));
-        if (named.Exists(NodeFile.IsItsMark) || NodeFile.Read(dataDir, named) is not { } written)
+        if (named.Exists(NodeFile.IsMarkerSetting) || NodeFile.Read(dataDir, named) is not { } written)
             return [.. files.Count > 0 ? named : HoconFile.Load("single.conf"), .. overlays];
 
         var own = new Settings(written.Where(setting => setting.Path != ConfigLayers.DataDirKey));
         warnings.AddRange(
-            from setting in ConfigLayers.BeyondDefaults(new Settings(named))
+            from setting in ConfigLayers.GetNonDefault(new Settings(named))
             where own.Find(setting.Path) is { } over && over.Show() != setting.Show()
-            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.In(dataDir)} overrides it");
+            select $"{setting.Path} ({setting.Origin}) has no effect: {NodeFile.GetPath(dataDir)} overrides it");
         return [.. named, .. own.All, .. overlays];
     }
 }

@@ -8,31 +8,31 @@ namespace Dcron.Node.Configuration;
 /// <param name="MachineId">Empty on a system without a machine ID. Null in a container, which always uses its current host name, because replicas may share a volume.</param>
 internal sealed record HostIdentity(string HostName, string? MachineId)
 {
-    public static HostIdentity Current => field ??= new(Environment.MachineName, IsContainer() ? null : Hash(LinesOf("/etc/machine-id")));
+    public static HostIdentity Current => field ??= new(Environment.MachineName, IsContainer() ? null : Hash(ReadLinesOrEmpty("/etc/machine-id")));
 
     public static string FileIn(string dataDir) => Path.Combine(dataDir, "host-name");
 
-    public string NameIn(string dataDir) => KeptIn(dataDir) ?? HostName;
+    public string ResolveName(string dataDir) => ReadSavedName(dataDir) ?? HostName;
 
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
-    public void Keep(string dataDir)
+    public void SaveName(string dataDir)
     {
-        if (MachineId is null || KeptIn(dataDir) is not null) return;
+        if (MachineId is null || ReadSavedName(dataDir) is not null) return;
         PrivateFile.CreateFolder(dataDir);
         PrivateFile.Write(FileIn(dataDir), $"{HostName}\n{MachineId}\n");
     }
 
-    private string? KeptIn(string dataDir) => LinesOf(FileIn(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId ? name : null;
+    private string? ReadSavedName(string dataDir) => ReadLinesOrEmpty(FileIn(dataDir)) is [{ Length: > 0 } name, var machine] && machine == MachineId ? name : null;
 
     // Check the parent PID too: a container that is used like a virtual machine does not start the node as, or directly under, PID 1.
     private static bool IsContainer() => Environment.GetEnvironmentVariable("KUBERNETES_SERVICE_HOST") is not null
-        || ((File.Exists("/.dockerenv") || File.Exists("/run/.containerenv")) && LinesOf("/proc/self/status").Any(line => line is "PPid:\t0" or "PPid:\t1"));
+        || ((File.Exists("/.dockerenv") || File.Exists("/run/.containerenv")) && ReadLinesOrEmpty("/proc/self/status").Any(line => line is "PPid:\t0" or "PPid:\t1"));
 
     // machine-id(5) asks applications not to store the ID itself.
     private static string Hash(string[] id) => id is [var first, ..] ? Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"dcron {first}"))) : "";
 
-    private static string[] LinesOf(string path)
+    private static string[] ReadLinesOrEmpty(string path)
     {
         try
         {

@@ -9,7 +9,7 @@ namespace Dcron.Node.Configuration;
 internal sealed class KnownKeys
 {
     // Constraints that the default value does not imply. Plain booleans, durations, integers and lists need no entry.
-    private static readonly Dictionary<string, Expected> Stricter = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, Expected> Constraints = new(StringComparer.Ordinal)
     {
         ["dcron.http.port"] = Expected.Port,
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
@@ -56,33 +56,33 @@ internal sealed class KnownKeys
     }
 
     /// <summary>The keys under dcron.</summary>
-    public static KnownKeys OfDcron(IEnumerable<Setting> references) => new(references);
+    public static KnownKeys ForDcron(IEnumerable<Setting> references) => new(references);
 
     /// <summary>The keys under akka, from the resources embedded in the Akka assemblies.</summary>
-    public static KnownKeys OfAkka() => new(AkkaReferences());
+    public static KnownKeys ForAkka() => new(AkkaReferences());
 
-    public bool Knows(string path) => this.reference.Find(path) is { IsEmptySection: false } || IsOpen(path);
+    public bool IsKnown(string path) => this.reference.Find(path) is { IsEmptySection: false } || IsInOpenSection(path);
 
-    public Expected? Expects(string path) =>
-        Stricter.GetValueOrDefault(path) ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
+    public Expected? FindExpected(string path) =>
+        Constraints.GetValueOrDefault(path) ?? (this.reference.Find(path) is { IsEmptySection: false } setting ? Expected.From(setting) : null);
 
     /// <summary>Returns the setting's problem, or null if it is valid.</summary>
     public Problem? Check(Setting setting)
     {
-        if (!Knows(setting.Path)) return Unknown(setting);
-        if (setting.IsEmptySection || Expects(setting.Path) is not { } expected) return null;
+        if (!IsKnown(setting.Path)) return DescribeUnknown(setting);
+        if (setting.IsEmptySection || FindExpected(setting.Path) is not { } expected) return null;
         var wantsList = expected == Expected.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? ""))) return null;
         return setting.Invalid(expected.What, expected.Example);
     }
 
     /// <summary>The most similar known key, or several joined by "or". Null if none is similar.</summary>
-    public string? Nearest(string path)
+    public string? Suggest(string path)
     {
         // Look for a missing section first, because it has a larger edit distance than an unrelated sibling key.
         var (typed, paths) = (HoconPath.Split(path), this.reference.All.Select(s => s.Path));
         var longer = paths.Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
-        return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Of(path, paths);
+        return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Find(path, paths);
 
         bool HasOneMoreSection(List<string> known) =>
             Enumerable.Range(0, known.Count - 1).Any(omitted => known.Where((_, i) => i != omitted).SequenceEqual(typed));
@@ -90,14 +90,14 @@ internal sealed class KnownKeys
 
     private static Expected OrAuto(Expected value) => value with { What = $"{value.What}, or auto", Accepts = text => text == "auto" || value.Accepts(text) };
 
-    private Problem Unknown(Setting setting)
+    private Problem DescribeUnknown(Setting setting)
     {
         if (reference.At(setting.Path).Any()) return new Problem(setting.Path, $"is a section, not a value ({setting.Origin})");
-        var hint = Nearest(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
+        var hint = Suggest(setting.Path) is { } suggestion ? $"; did you mean {suggestion}?" : "";
         return setting.Unknown(hint);
     }
 
-    private bool IsOpen(string path) => openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
+    private bool IsInOpenSection(string path) => openSections.Exists(section => section == path || HoconPath.IsUnder(path, section));
 
     private static IEnumerable<Setting> AkkaReferences()
     {

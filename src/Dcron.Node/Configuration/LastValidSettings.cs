@@ -17,7 +17,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
 {
     private const string NameKey = "last-valid.name", FingerprintKey = "last-valid.fingerprint";
 
-    private static readonly string[] Guarded = ["crontabs", "executor", "include"];
+    private static readonly string[] FingerprintedKeywords = ["crontabs", "executor", "include"];
 
     // Executors prevent jobs from using this directory for output files.
     public static string FileIn(string dataDir) => Path.Combine(dataDir, "keys", "last-valid.conf");
@@ -52,7 +52,7 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
             return;
         }
 
-        var settings = new Settings(files.Settings.Select(setting => IsNeededInFull(setting.Path) ? setting : Secrets.Hide(setting)));
+        var settings = new Settings(files.Settings.Select(setting => IsStoredUnmasked(setting.Path) ? setting : Secrets.Hide(setting)));
         settings.Set(NameKey, config.Name, path);
         settings.Set(FingerprintKey, FingerprintOf(files.Names, config.DataDir), path);
         var text = $"# Written by dcrond, to run its crontabs while its configuration is invalid. Do not edit.\n{settings.ToHocon()}";
@@ -64,20 +64,20 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
     /// <summary>A hash of the file names and of the lines that decide what runs and with which restrictions. It needs no parser, so it shows whether an edit that broke the syntax also changed those lines.</summary>
     public static string FingerprintOf(IEnumerable<string> files, string dataDir)
     {
-        var text = files.Select(Path.GetFullPath).Append(NodeFile.In(dataDir)).SelectMany(path => GuardedLines(path).Prepend(path));
+        var text = files.Select(Path.GetFullPath).Append(NodeFile.GetPath(dataDir)).SelectMany(path => ReadFingerprintedLines(path).Prepend(path));
         return Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\n', text))));
     }
 
-    private static bool IsNeededInFull(string path) => HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
+    private static bool IsStoredUnmasked(string path) => HoconPath.IsUnder(path, AlertSettings.Section) || HoconPath.IsUnder(path, "dcron.executor");
 
-    private static List<string> GuardedLines(string path)
+    private static List<string> ReadFingerprintedLines(string path)
     {
         var (lines, depth) = (new List<string>(), 0);
         try
         {
             foreach (var line in File.ReadLines(path).Select(line => line.Trim()).Where(line => line is not ([] or ['#', ..] or ['/', '/', ..])))
             {
-                if (depth == 0 && !Guarded.Any(word => line.Contains(word, StringComparison.Ordinal))) continue;
+                if (depth == 0 && !FingerprintedKeywords.Any(word => line.Contains(word, StringComparison.Ordinal))) continue;
                 lines.Add(line);
                 depth = Math.Max(0, depth + line.Count(c => c is '{' or '[') - line.Count(c => c is '}' or ']'));
             }

@@ -13,7 +13,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
 {
     private const string Origin = "managed channel", AllowedUrls = "dcron.executor.allow.urls";
 
-    private static readonly string[] OtherChannels = ["channels", "letters", .. AlertSettingsReader.Plain];
+    private static readonly string[] OtherChannels = ["channels", "letters", .. AlertSettingsReader.ShorthandTypes];
 
     private readonly List<Setting> defaults = [.. node.Under(AlertSettings.Section).Where(one => !OtherChannels.Contains(HoconPath.Split(one.Path)[2]))];
     private readonly ImmutableArray<string> allowed = node.Find(AllowedUrls)?.List ?? ["*"];
@@ -30,7 +30,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
             // A later release may have stored a field that this one does not know.
             if (ChannelField.Find(member) is not { } field) problems.Add(new Problem(member, "is not known to this release"));
             else if (!field.AppliesTo(type)) found.Add(new Problem($"{section}.{field.Key}", $"applies only to the types {string.Join(", ", field.Types!)}"));
-            else if (field.Kind == ChannelFieldKind.List) settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.Items(value), Origin));
+            else if (field.Kind == ChannelFieldKind.List) settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.SplitItems(value), Origin));
             else settings.Set($"{section}.{field.Key}", value, Origin);
         }
 
@@ -38,10 +38,10 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
         // Without a valid type, every other field would be reported too.
         if (read.Policy.Channels.IsEmpty) found.RemoveAll(problem => problem.Field != $"{section}.type");
         problems.AddRange(found.Select(problem =>
-            problem with { Field = MemberOf(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
+            problem with { Field = ToFieldName(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
         if (found.Count > 0) return read;
 
-        problems.AddRange(Mistakes(read.Policy.Channels[0], read.Targets.GetValueOrDefault(name)));
+        problems.AddRange(FindMistakes(read.Policy.Channels[0], read.Targets.GetValueOrDefault(name)));
         if (read.Targets.GetValueOrDefault(name) is { } target) CheckAllowed("url", target.Url, problems);
         if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
             CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
@@ -49,7 +49,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
     }
 
     // Checked only for managed channels. Configuration files may contain these mistakes, because earlier releases accept them.
-    private static IEnumerable<Problem> Mistakes(AlertChannel channel, HttpTarget? target)
+    private static IEnumerable<Problem> FindMistakes(AlertChannel channel, HttpTarget? target)
     {
         foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExceptLabels) })
         {
@@ -59,12 +59,12 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
 
         if (channel.Labels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
             yield return new Problem("labels", "has two values of one label, which no job can match; add a channel for each value");
-        if (target is not null && TemplateForm.GivesInvalidJson(target))
+        if (target is not null && TemplatePayload.ProducesInvalidJson(target))
             yield return new Problem("body", "does not give valid JSON; put text values in double quotes, or set another Content-Type header");
     }
 
     // A problem of the default mail server is shown at the field that would replace it.
-    private static string MemberOf(string path, string section)
+    private static string ToFieldName(string path, string section)
     {
         var key = path[((HoconPath.IsUnder(path, section) ? section : AlertSettings.Section).Length + 1)..];
         return ChannelField.Find(key)?.Name ?? path;

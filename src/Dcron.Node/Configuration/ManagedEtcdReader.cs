@@ -7,7 +7,7 @@ namespace Dcron.Node.Configuration;
 
 internal static class ManagedEtcdReader
 {
-    private const string Derived = "derived";
+    private const string DerivedOrigin = "derived";
 
     /// <summary>Reads the section, and derives the etcd plugin's settings from it. Returns null if this node runs no etcd.</summary>
     public static ManagedEtcdSettings? Read(SettingsReader keys, string dataDir)
@@ -17,26 +17,26 @@ internal static class ManagedEtcdReader
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
             if (settings.Find($"{EtcdStore.Section}.{key}") is { } own)
-                keys.Complain(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two");
+                keys.ReportProblem(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two");
         }
 
         if (keys.Text("akka.persistence.journal.sql.provider-name").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal))
-            keys.Complain(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
-        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey)) keys.Complain(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
+            keys.ReportProblem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two");
+        if (keys.Text(ClientPortKey) == keys.Text(PeerPortKey)) keys.ReportProblem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380");
 
-        settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", Derived);
-        settings.Set("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.etcd", Derived);
-        Default("akka.persistence.journal.etcd.replay-filter.mode", "repair-by-discard-old");
-        Default($"{EtcdStore.Section}.key-prefix", "dcron/");
-        Default($"{EtcdStore.Section}.quota", "4GiB");
+        settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", DerivedOrigin);
+        settings.Set("akka.persistence.snapshot-store.plugin", "akka.persistence.snapshot-store.etcd", DerivedOrigin);
+        SetDefault("akka.persistence.journal.etcd.replay-filter.mode", "repair-by-discard-old");
+        SetDefault($"{EtcdStore.Section}.key-prefix", "dcron/");
+        SetDefault($"{EtcdStore.Section}.quota", "4GiB");
 
         return new ManagedEtcdSettings(
-            new StoreFolder(dataDir), keys.Text(ProgramKey), NodeAddress.HostOf(settings),
+            new StoreFolder(dataDir), keys.Text(ProgramKey), NodeAddress.GetAdvertisedHost(settings),
             keys.Number(ClientPortKey), keys.Number(PeerPortKey), keys.Number($"{Section}.snapshots"));
 
-        void Default(string key, string value)
+        void SetDefault(string key, string value)
         {
-            if (settings.Find(key) is null) settings.Set(key, value, Derived);
+            if (settings.Find(key) is null) settings.Set(key, value, DerivedOrigin);
         }
     }
 }

@@ -23,8 +23,8 @@ namespace Dcron.Node.Configuration;
 /// <summary>A node's complete, validated configuration. The actor system's configuration is in <see cref="Hocon"/>.</summary>
 internal sealed record NodeConfig
 {
-    private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.OfDcron(ConfigLayers.References()));
-    private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.OfAkka);
+    private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.ForDcron(ConfigLayers.LoadReferences()));
+    private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.ForAkka);
 
     /// <summary>Unique in the cluster. Advertised as the cluster role <c>name:NAME</c>.</summary>
     public required string Name { get; init; }
@@ -36,16 +36,16 @@ internal sealed record NodeConfig
     public required ImmutableArray<string> Roles { get; init; }
 
     /// <summary>Whether the node has no seed nodes and forms a single-node cluster.</summary>
-    public required bool StandsAlone { get; init; }
+    public required bool IsStandalone { get; init; }
 
     /// <summary>Whether this node helps to maintain the membership table in the store.</summary>
-    public required bool KeepsList { get; init; }
+    public required bool UsesMembershipTable { get; init; }
 
     /// <summary>The seed nodes, each as host:port.</summary>
     public required ImmutableArray<string> Seeds { get; init; }
 
     /// <summary>Whether the node discovers the scheduler nodes through Kubernetes.</summary>
-    public required bool FindsSeeds { get; init; }
+    public required bool DiscoversSeeds { get; init; }
 
     /// <summary>The Kubernetes discovery. Null until the process has started it.</summary>
     public SeedFinder? SeedFinder { get; init; }
@@ -72,11 +72,11 @@ internal sealed record NodeConfig
 
     public DcronSettings ActorSettings => DcronSettings.From(Hocon) with
     {
-        Notifies = Webhooks.Any && Has(NodeRoles.Scheduler),
-        KeepsList = KeepsList,
+        HasNotifier = Webhooks.IsAnyConfigured && HasRole(NodeRoles.Scheduler),
+        UsesMembershipTable = UsesMembershipTable,
         ShimProgram = ShimProgram,
         FirstStartLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
-        IsOnlyScheduler = Has(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
+        IsOnlyScheduler = HasRole(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
     };
 
     /// <summary>Null if OTLP export is disabled.</summary>
@@ -148,37 +148,37 @@ internal sealed record NodeConfig
     public required Config Hocon { get; init; }
 
     /// <summary><see cref="Hocon"/> as parsable text, with secrets masked.</summary>
-    public required string Printed { get; init; }
+    public required string MaskedHocon { get; init; }
 
     /// <summary>Possible mistakes that do not prevent startup.</summary>
     public required ImmutableArray<string> Warnings { get; init; }
 
     /// <summary>Where other nodes reach this one, as host:port.</summary>
     public string RemotingAddress =>
-        NodeAddress.Of(NodeAddress.HostOf(Given), Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort);
+        NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort);
 
     /// <summary>Empty if the node does not have the api role.</summary>
-    public string HttpsAddress => Has(NodeRoles.Api) ? NodeAddress.Of(NodeAddress.HostOf(Given), Http.Port) : "";
+    public string HttpsAddress => HasRole(NodeRoles.Api) ? NodeAddress.Format(NodeAddress.GetAdvertisedHost(Given), Http.Port) : "";
 
     public StorageOptions Storage => new(Name, DataDir, RemotingHost, Hocon)
     {
-        IsScheduler = Has(NodeRoles.Scheduler),
-        KeepsList = KeepsList,
+        IsScheduler = HasRole(NodeRoles.Scheduler),
+        HasMembershipTable = UsesMembershipTable,
         Journal = Journal,
         History = History,
         Etcd = Etcd,
         Trust = Trust,
     };
 
-    public ApplicationOptions Application => new(Name, DataDir, Has(NodeRoles.Scheduler))
+    public ApplicationOptions Application => new(Name, DataDir, HasRole(NodeRoles.Scheduler))
     {
-        ObjectToRevocationAsync = (node, cancel) => Revocations.ObjectionAsync(Storage, node, cancel),
+        WhyNotRevocableAsync = (node, cancel) => Revocations.WhyNotRevocableAsync(Storage, node, cancel),
     };
 
-    public bool Has(string role) => Roles.Contains(role);
+    public bool HasRole(string role) => Roles.Contains(role);
 
     /// <summary>Adopts the connection settings that the storage layer has adjusted.</summary>
-    public NodeConfig With(StorageOptions storage) => this with { Journal = storage.Journal, History = storage.History, Hocon = storage.Hocon };
+    public NodeConfig WithStorage(StorageOptions storage) => this with { Journal = storage.Journal, History = storage.History, Hocon = storage.Hocon };
 
     /// <summary>Layers the sources in ascending precedence: reference.conf, hocon/dcron.conf, the files, the environment and the options.</summary>
     /// <param name="files">The <c>--config</c> files. If empty, the data directory's node.conf is used, or else single.conf.</param>
@@ -186,9 +186,9 @@ internal sealed record NodeConfig
     /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null)
     {
-        var (warnings, overlays) = (new List<string>(), OverlaysOf(options, environment));
-        var given = GivenSettings.Of(files, overlays, warnings);
-        var config = Of(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
+        var (warnings, overlays) = (new List<string>(), ReadOverlays(options, environment));
+        var given = GivenSettings.Load(files, overlays, warnings);
+        var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
         var telemetry = TelemetrySettings.Read(new SettingsReader(config.Given).Under("dcron.telemetry"), environment, warnings);
         return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings], Files = new(files, [.. given[..^overlays.Count]]) };
     }
@@ -203,23 +203,23 @@ internal sealed record NodeConfig
         }
         catch (ConfigException e)
         {
-            if (FallbackConfig.For(e, files, options, environment, host) is not { } fallback) throw;
+            if (FallbackConfig.TryCreate(e, files, options, environment, host) is not { } fallback) throw;
             return fallback;
         }
     }
 
     /// <summary>The settings from the environment, followed by those from <c>--set</c>.</summary>
-    public static List<Setting> OverlaysOf(IEnumerable<string> options, IDictionary environment)
+    public static List<Setting> ReadOverlays(IEnumerable<string> options, IDictionary environment)
     {
         return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
 
-        static Expected? Expects(string path) => DcronKeys.Value.Expects(path) ?? AkkaKeys.Value.Expects(path);
+        static Expected? Expects(string path) => DcronKeys.Value.FindExpected(path) ?? AkkaKeys.Value.FindExpected(path);
     }
 
     /// <param name="given">The settings that override the defaults.</param>
     /// <param name="isDraft">Whether the node is about to get its certificate.</param>
     /// <exception cref="ConfigException">Lists all problems.</exception>
-    public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
+    public static NodeConfig FromSettings(IEnumerable<Setting> given, bool isDraft, HostIdentity? host = null)
     {
         var settings = new Settings(ConfigLayers.Defaults.Concat(given));
         var reader = new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value, host ?? HostIdentity.Current);

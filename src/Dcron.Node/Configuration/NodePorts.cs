@@ -11,8 +11,8 @@ internal static class NodePorts
     /// <exception cref="StartException">A port cannot be bound. The message names the key to change.</exception>
     public static void Check(NodeConfig config, bool holdsHttpPort = false)
     {
-        if (config.Has(NodeRoles.Api) && !holdsHttpPort) PortCheck.Try(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
-        var address = PortCheck.RemotingAddress(config.RemotingHost);
-        PortCheck.Try(new IPEndPoint(address, config.RemotingPort), "remoting", "akka.remote.dot-netty.tcp.port", "akka.remote.dot-netty.tcp.hostname");
+        if (config.HasRole(NodeRoles.Api) && !holdsHttpPort) PortCheck.EnsureBindable(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
+        var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
+        PortCheck.EnsureBindable(new IPEndPoint(address, config.RemotingPort), "remoting", "akka.remote.dot-netty.tcp.port", "akka.remote.dot-netty.tcp.hostname");
     }
 }

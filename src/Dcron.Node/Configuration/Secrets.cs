@@ -14,17 +14,17 @@ internal static class Secrets
         if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal)) return setting;
         var key = HoconPath.Split(setting.Path)[^1];
         // Any webhook setting may contain the credential by which the receiver authenticates the sender.
-        if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return HideAll(setting);
+        if (SecretNames.IsSecret(key) || key.Contains("webhook-", StringComparison.Ordinal)) return HideAll(setting);
         if (setting.Path == TelemetrySettings.HeadersKey) return HideAll(setting);
         // The URL of a Slack channel or a heartbeat is a credential, and a pager's key is in the body.
         if (HoconPath.IsUnder(setting.Path, AlertSettings.Section) && key is "url" or "headers" or "body") return HideAll(setting);
-        if (key.EndsWith("connection-string", StringComparison.Ordinal)) return Replace(setting, Redaction.HideInConnectionString);
-        return Replace(setting, Redaction.HideInAddress);
+        if (key.EndsWith("connection-string", StringComparison.Ordinal)) return MapValues(setting, Redaction.HideInConnectionString);
+        return MapValues(setting, Redaction.HideInAddress);
     }
 
-    public static Setting HideAll(Setting setting) => Replace(setting, _ => Mask);
+    public static Setting HideAll(Setting setting) => MapValues(setting, _ => Mask);
 
-    private static Setting Replace(Setting setting, Func<string, string> hide) => setting with
+    private static Setting MapValues(Setting setting, Func<string, string> hide) => setting with
     {
         Text = setting.Text is { Length: > 0 } text ? hide(text) : setting.Text,
         List = setting.List is { } list ? [.. list.Select(hide)] : null,

@@ -35,21 +35,21 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             if (entry is { Key: string name, Value: string { Length: > 0 } value } && name.StartsWith("OTEL_", StringComparison.Ordinal))
                 variables[name] = value;
         var reader = new Reader(keys, variables, warnings);
-        if (reader.Word("OTEL_SDK_DISABLED") == "true") return null;
-        var (traces, metrics, logs) = (reader.TargetOf("traces"), reader.TargetOf("metrics"), reader.TargetOf("logs"));
+        if (reader.GetNormalizedVariable("OTEL_SDK_DISABLED") == "true") return null;
+        var (traces, metrics, logs) = (reader.ReadTarget("traces"), reader.ReadTarget("metrics"), reader.ReadTarget("logs"));
         return (traces ?? metrics ?? logs) is null ? null : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.SampleRatio());
     }
 
     private sealed class Reader(SettingsReader keys, Dictionary<string, string?> variables, List<string> warnings)
     {
-        public string? Word(string name) => variables.GetValueOrDefault(name)?.Trim().ToLowerInvariant();
+        public string? GetNormalizedVariable(string name) => variables.GetValueOrDefault(name)?.Trim().ToLowerInvariant();
 
-        public OtlpTarget? TargetOf(string signal)
+        public OtlpTarget? ReadTarget(string signal)
         {
             var own = $"{Otlp}{signal.ToUpperInvariant()}_";
-            var exporters = Word($"OTEL_{signal.ToUpperInvariant()}_EXPORTER")?.Split(',', StringSplitOptions.TrimEntries);
+            var exporters = GetNormalizedVariable($"OTEL_{signal.ToUpperInvariant()}_EXPORTER")?.Split(',', StringSplitOptions.TrimEntries);
             if (!keys.IsOn(signal) || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint) return null;
-            if (!IsGood("ENDPOINT", Endpoint) || !IsGood("PROTOCOL", Protocol) || !IsGood("HEADERS", Headers)) return null;
+            if (!Validate("ENDPOINT", Endpoint) || !Validate("PROTOCOL", Protocol) || !Validate("HEADERS", Headers)) return null;
 
             var (url, isGrpc) = (new UriBuilder(endpoint), Option("PROTOCOL") == "grpc");
             if (!isGrpc && (Setting("endpoint") is not null || !variables.ContainsKey(own + "ENDPOINT"))) url.Path = $"{url.Path.TrimEnd('/')}/v1/{signal}";
@@ -61,11 +61,11 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
             // Headers from the environment are credentials for the environment's collector. Never send them to another.
             string? Option(string option) => Setting(option.ToLowerInvariant())
-                ?? (option == "HEADERS" && IsElsewhere() ? null : variables.GetValueOrDefault(VariableOf(option)));
+                ?? (option == "HEADERS" && IsEndpointOverridden() ? null : variables.GetValueOrDefault(VariableOf(option)));
 
-            bool IsElsewhere() => Setting("endpoint") is { } set && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
+            bool IsEndpointOverridden() => Setting("endpoint") is { } set && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
 
-            bool IsGood(string option, Expected expected)
+            bool Validate(string option, Expected expected)
             {
                 if (expected.Accepts(Option(option) ?? "")) return true;
                 warnings.Add($"Not exporting {signal}: {VariableOf(option)} is invalid; expected {expected.What}");
@@ -76,11 +76,11 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
         public double SampleRatio()
         {
             // An execution has no parent span, so parent-based sampling does not apply.
-            var text = Setting("sample-ratio") ?? Word("OTEL_TRACES_SAMPLER")?.Replace("parentbased_", "", StringComparison.Ordinal) switch
+            var text = Setting("sample-ratio") ?? GetNormalizedVariable("OTEL_TRACES_SAMPLER")?.Replace("parentbased_", "", StringComparison.Ordinal) switch
             {
                 null or "always_on" => "1",
                 "always_off" => "0",
-                "traceidratio" => Word("OTEL_TRACES_SAMPLER_ARG") ?? "1",
+                "traceidratio" => GetNormalizedVariable("OTEL_TRACES_SAMPLER_ARG") ?? "1",
                 _ => "",
             };
             if (text is not "" && Ratio.Accepts(text)) return double.Parse(text, CultureInfo.InvariantCulture);

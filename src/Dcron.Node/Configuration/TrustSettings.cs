@@ -24,108 +24,108 @@ internal sealed class TrustSettings(SettingsReader keys)
     /// <summary>Whether the node is configured with a certificate, even an unreadable one.</summary>
     public static bool IsOn(Settings settings) => settings.Find(ClusterKey)?.Text?.Length > 0 || settings.Find(CertificateKey)?.Text?.Length > 0;
 
-    public static IEnumerable<string> SeedsOf(ClusterTrust cluster) => cluster.Schedulers().Select(node => $"akka.tcp://dcron@{node.Remoting}");
+    public static IEnumerable<string> GetSeedAddresses(ClusterTrust cluster) => cluster.Schedulers().Select(node => $"akka.tcp://dcron@{node.Remoting}");
 
     /// <summary>Opens the trust files and derives the node name and seeds from them. Returns null if the node has no certificate, or on an error.</summary>
     public TrustFiles? Open()
     {
-        var (own, issued) = (FilesOf("dcron.trust"), keys.IsSet(ClusterKey));
+        var (own, issued) = (ReadCertificateFiles("dcron.trust"), keys.IsSet(ClusterKey));
         var lifetime = keys.Duration(LifetimeKey, TimeSpan.FromMinutes(1), TimeSpan.FromDays(825));
         if (own is null && (keys.IsSet(AuthoritiesKey) || keys.Entries(NodesKey).Any()))
-            keys.Complain(CertificateKey, $"is not set, so {AuthoritiesKey} and {NodesKey} provide no protection", "/etc/dcron/node.pem");
+            keys.ReportProblem(CertificateKey, $"is not set, so {AuthoritiesKey} and {NodesKey} provide no protection", "/etc/dcron/node.pem");
         if (own is not null && issued)
-            keys.Complain(CertificateKey, $"cannot be combined with {ClusterKey}: a node has only one certificate. Remove one of the two");
+            keys.ReportProblem(CertificateKey, $"cannot be combined with {ClusterKey}: a node has only one certificate. Remove one of the two");
         if (own is null && !issued) return null;
         var folder = TrustFiles.FolderIn(ConfigLayers.DataDirOf(keys.Settings.All));
         try
         {
-            TrustFiles? files = issued ? new TrustFolder(folder, Hosts(), lifetime, TimeProvider.System) : OpenOwn(folder, own!);
-            if (files is not null) Fit(files.Trust.Identity, files.Trust.Present.Cluster);
+            TrustFiles? files = issued ? new TrustFolder(folder, ReadHosts(), lifetime, TimeProvider.System) : OpenOwnCertificates(folder, own!);
+            if (files is not null) ReconcileWithCertificate(files.Trust.Identity, files.Trust.Current.Cluster);
             return files;
         }
         catch (TrustException e)
         {
             const string remedy = "Start dcrond as the user who ran init or join. If the file is lost, join again with an empty data directory and --replace";
-            keys.Complain(issued ? ClusterKey : CertificateKey, issued ? $"{e.Message}. {remedy}" : e.Message);
+            keys.ReportProblem(issued ? ClusterKey : CertificateKey, issued ? $"{e.Message}. {remedy}" : e.Message);
             return null;
         }
     }
 
     /// <summary>Returns null if no HTTPS certificate is configured.</summary>
-    public CertificateFiles? Https()
+    public CertificateFiles? ReadHttpsFiles()
     {
-        var files = FilesOf("dcron.http.tls");
+        var files = ReadCertificateFiles("dcron.http.tls");
         try
         {
             files?.Read();
         }
         catch (TrustException e)
         {
-            keys.Complain("dcron.http.tls.certificate", e.Message);
+            keys.ReportProblem("dcron.http.tls.certificate", e.Message);
         }
 
         return files;
     }
 
-    private OwnCertificates? OpenOwn(string folder, CertificateFiles files)
+    private ExternalCertificates? OpenOwnCertificates(string folder, CertificateFiles files)
     {
         var before = keys.ProblemCount;
         var authorities = keys.FilePath(AuthoritiesKey);
-        if (authorities is null) keys.Wrong(AuthoritiesKey, "a file with the CA certificates for all nodes", "/etc/dcron/ca.pem");
+        if (authorities is null) keys.ReportInvalid(AuthoritiesKey, "a file with the CA certificates for all nodes", "/etc/dcron/ca.pem");
         var roles = ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<string>>(StringComparer.Ordinal);
         foreach (var (name, rule) in keys.Entries(NodesKey))
         {
             var given = rule.List ?? [.. (rule.Text ?? "").Split(',', StringSplitOptions.TrimEntries)];
             if (given.All(NodeRoles.All.Contains)) roles[name] = given;
-            else keys.Wrong(rule.Path, "one or more of scheduler, executor, api", "[executor]");
+            else keys.ReportInvalid(rule.Path, "one or more of scheduler, executor, api", "[executor]");
         }
 
         if (authorities is null || keys.ProblemCount > before) return null;
-        var source = new OwnCertificates.Source(files, authorities, roles.ToImmutable(), NodeAddress.HostOf(keys.Settings));
-        return new OwnCertificates(folder, source, TimeProvider.System);
+        var source = new ExternalCertificates.Source(files, authorities, roles.ToImmutable(), NodeAddress.GetAdvertisedHost(keys.Settings));
+        return new ExternalCertificates(folder, source, TimeProvider.System);
     }
 
-    private void Fit(NodeIdentity identity, ClusterTrust cluster)
+    private void ReconcileWithCertificate(NodeIdentity identity, ClusterTrust cluster)
     {
         if (cluster.HasAuthority() && cluster.Id != keys.Text(ClusterKey))
-            keys.Complain(ClusterKey,
+            keys.ReportProblem(ClusterKey,
                 $"the certificate in dcron.data-dir belongs to another cluster ({cluster.Id}). Specify this node's own data directory");
-        if (keys.Text(NameKey).Length == 0) keys.Settings.Set(NameKey, NameBy(identity), "the node's certificate");
-        else if (!identity.Covers(keys.Text(NameKey)))
-            keys.Complain(NameKey,
+        if (keys.Text(NameKey).Length == 0) keys.Settings.Set(NameKey, DeriveNodeName(identity), "the node's certificate");
+        else if (!identity.AllowsNodeName(keys.Text(NameKey)))
+            keys.ReportProblem(NameKey,
                 $"differs from the node's certificate, which was issued to {identity.Name}. A different name requires a new certificate");
         if (identity.SharedPrefix() is not null && (identity.Roles is not [NodeRoles.Executor] || keys.Text(ConnectionRules.Key) != "link"))
         {
-            keys.Complain(CertificateKey, $"is a shared certificate for {identity.Name}, which only linked executors can use: "
+            keys.ReportProblem(CertificateKey, $"is a shared certificate for {identity.Name}, which only linked executors can use: "
                 + $"set {ConnectionRules.Key} = link, and give that name only the executor role in {NodesKey}");
         }
 
         var roles = keys.List(RolesKey);
         if (roles.Intersect(NodeRoles.All).Except(identity.Roles).FirstOrDefault() is { } beyond)
-            keys.Complain(RolesKey, $"includes {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]");
+            keys.ReportProblem(RolesKey, $"includes {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]");
         // The scheduler nodes that existed when this node joined may all have been replaced.
-        if (cluster.HasAuthority() && !identity.Has(NodeRoles.Scheduler))
-            keys.Settings.Set(new Setting(NodeAddress.SeedsKey, null, [.. SeedsOf(cluster).Union(keys.List(NodeAddress.SeedsKey))], "derived"));
+        if (cluster.HasAuthority() && !identity.HasRole(NodeRoles.Scheduler))
+            keys.Settings.Set(new Setting(NodeAddress.SeedsKey, null, [.. GetSeedAddresses(cluster).Union(keys.List(NodeAddress.SeedsKey))], "derived"));
     }
 
-    private static string NameBy(NodeIdentity identity)
+    private static string DeriveNodeName(NodeIdentity identity)
     {
         var host = Environment.MachineName.ToLowerInvariant();
-        return identity.SharedPrefix() is not { } prefix ? identity.Name : identity.Covers(host) ? host : prefix + host;
+        return identity.SharedPrefix() is not { } prefix ? identity.Name : identity.AllowsNodeName(host) ? host : prefix + host;
     }
 
-    private ImmutableArray<string> Hosts()
+    private ImmutableArray<string> ReadHosts()
     {
-        var host = NodeAddress.HostOf(keys.Settings);
-        if (!Host.Accepts(host)) keys.Wrong(NodeAddress.PublicKey, Host);
-        return [.. keys.Each(AddressesKey, Host).Prepend(host).Distinct()];
+        var host = NodeAddress.GetAdvertisedHost(keys.Settings);
+        if (!Host.Accepts(host)) keys.ReportInvalid(NodeAddress.PublicKey, Host);
+        return [.. keys.ReadValidatedList(AddressesKey, Host).Prepend(host).Distinct()];
     }
 
-    private CertificateFiles? FilesOf(string section)
+    private CertificateFiles? ReadCertificateFiles(string section)
     {
         var key = keys.FilePath($"{section}.key");
         if (keys.FilePath($"{section}.certificate") is { } certificate) return new CertificateFiles(certificate, key ?? certificate);
-        if (key is not null) keys.Complain($"{section}.certificate", $"is not set, but {section}.key is", "/etc/dcron/fullchain.pem");
+        if (key is not null) keys.ReportProblem($"{section}.certificate", $"is not set, but {section}.key is", "/etc/dcron/fullchain.pem");
         return null;
     }
 }

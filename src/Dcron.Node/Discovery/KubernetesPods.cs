@@ -14,27 +14,27 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     private const string Section = "dcron.cluster.kubernetes";
 
     // The library needs an actor system, but the type of the node's own system depends on the discovery result.
-    private const string Idle = """
+    private const string IdleSystemHocon = """
         akka { loglevel = OFF, stdout-loglevel = OFF, loggers = [], scheduler.tick-duration = 500ms, coordinated-shutdown.run-by-clr-shutdown-hook = off }
         """;
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan LookupTimeout = TimeSpan.FromSeconds(15);
 
     /// <exception cref="StartException">The node is not in a pod with a service account.</exception>
     public static KubernetesPods Open(Config settings)
     {
-        var (account, space) = (HoconFile.FullPath(Text("service-account")), Text("namespace"));
+        var (account, podNamespace) = (HoconFile.FullPath(Text("service-account")), Text("namespace"));
         if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
-            throw Unusable($"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead.");
+            throw ConfigurationError($"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead.");
         if (!File.Exists(Path.Combine(account, "token")))
-            throw Unusable($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
+            throw ConfigurationError($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
         var config = ConfigurationFactory.ParseString($$"""
-            {{Idle}}
+            {{IdleSystemHocon}}
             akka.discovery.kubernetes-api {
               api-ca-path = {{FileOf("ca.crt")}}
               api-token-path = {{FileOf("token")}}
               pod-namespace-path = {{FileOf("namespace")}}
-              pod-namespace = {{HoconPath.QuoteText(space)}}
+              pod-namespace = {{HoconPath.QuoteText(podNamespace)}}
               pod-label-selector = "{0}"
             }
             """);
@@ -46,7 +46,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         catch (Exception e)
         {
             system.Dispose();
-            throw Unusable($"the Kubernetes API connection cannot be set up: {e.Message}");
+            throw ConfigurationError($"the Kubernetes API connection cannot be set up: {e.Message}");
         }
 
         string Text(string key) => settings.GetString($"{Section}.{key}") ?? "";
@@ -60,8 +60,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     {
         try
         {
-            var found = (await discovery.Lookup(lookup, Patience)).Addresses;
-            if (found.Count > 0) return [.. found.Select(pod => NodeAddress.Of(pod.Host, pod.Port ?? NodeDefaults.RemotingPort))];
+            var found = (await discovery.Lookup(lookup, LookupTimeout)).Addresses;
+            if (found.Count > 0) return [.. found.Select(pod => NodeAddress.Format(pod.Host, pod.Port ?? NodeDefaults.RemotingPort))];
         }
         catch (Exception e)
         {
@@ -73,5 +73,5 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private static StartException Unusable(string why) => new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
+    private static StartException ConfigurationError(string why) => new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
 }

@@ -12,22 +12,22 @@ namespace Dcron.Node.Discovery;
 internal sealed class SeedFinder(
     ImmutableArray<string> configured, NodeTrust? trust, Func<Task<IReadOnlyList<string>>> list, ILogger log, TimeProvider clock)
 {
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan AskEvery = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan DiscoveryInterval = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock gate = new();
-    private Task looking = Task.CompletedTask;
+    private Task discovery = Task.CompletedTask;
     private ImmutableArray<string> found = [];
     private ImmutableArray<string> answering = [];
-    private (string? Why, long At) warned;
+    private (string? Why, long At) lastWarning;
 
     /// <summary>Returns the last discovered seeds without waiting, and starts a refresh. Thread-safe.</summary>
     public ImmutableArray<string> Latest()
     {
         lock (gate)
         {
-            if (looking.IsCompleted) looking = Task.Run(LookAsync);
+            if (discovery.IsCompleted) discovery = Task.Run(DiscoverAsync);
             return found;
         }
     }
@@ -45,7 +45,7 @@ internal sealed class SeedFinder(
     /// <summary>Waits, without a timeout, until at least one seed is known.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
-        while (Latest().IsEmpty && configured.IsEmpty) await Task.Delay(AskEvery, clock, stop);
+        while (Latest().IsEmpty && configured.IsEmpty) await Task.Delay(PollInterval, clock, stop);
     }
 
     /// <summary>Keeps joining through the latest seeds until this node is a member.</summary>
@@ -58,29 +58,29 @@ internal sealed class SeedFinder(
             var seeds = configured.Union(Joinable()).Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
                 .Where(address => address != cluster.SelfAddress).ToList();
             if (seeds.Count > 0 && !seeds.SequenceEqual(asked)) cluster.JoinSeedNodes(asked = seeds);
-            await Task.Delay(AskEvery, clock);
+            await Task.Delay(PollInterval, clock);
         }
     }
 
-    private async Task LookAsync()
+    private async Task DiscoverAsync()
     {
         try
         {
             var pods = await list();
-            var own = await Task.WhenAll(pods.Select(pod => OwnAddress.OfAsync(pod, trust, clock, CancellationToken.None)));
+            var own = await Task.WhenAll(pods.Select(pod => OwnAddress.ResolveAsync(pod, trust, clock, CancellationToken.None)));
             ImmutableArray<string> now = [.. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal)];
             if (!now.SequenceEqual(found)) log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
             lock (gate) (found, answering) = (now, [.. now.Intersect(own.OfType<string>())]);
         }
         catch (IOException e)
         {
-            if (warned.Why != e.Message || clock.GetElapsedTime(warned.At) > WarnEvery)
+            if (lastWarning.Why != e.Message || clock.GetElapsedTime(lastWarning.At) > WarningInterval)
             {
-                warned = (e.Message, clock.GetTimestamp());
+                lastWarning = (e.Message, clock.GetTimestamp());
                 log.Warning("Scheduler node discovery failed; retrying. {Trouble:l}", e.Message);
             }
         }
 
-        await Task.Delay(LookEvery, clock);
+        await Task.Delay(DiscoveryInterval, clock);
     }
 }

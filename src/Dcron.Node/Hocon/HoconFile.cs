@@ -7,10 +7,10 @@ internal sealed class HoconFile
 {
     public const int MaxBytes = 4 << 20;
 
-    private const int DeepestInclude = 20;
+    private const int MaxIncludeDepth = 20;
 
     // Each file counts as at least this size, which also limits the number of files.
-    private const int LeastBytes = 4096;
+    private const int MinBytesPerFile = 4096;
 
     private readonly List<Assignment> assignments = [];
     private int bytesLeft = MaxBytes;
@@ -63,8 +63,8 @@ internal sealed class HoconFile
 
         void Include(string file, string into, string position)
         {
-            if (depth == DeepestInclude)
-                throw new ConfigException(position, $"includes are nested {DeepestInclude} files deep: check whether a file includes itself");
+            if (depth == MaxIncludeDepth)
+                throw new ConfigException(position, $"includes are nested {MaxIncludeDepth} files deep: check whether a file includes itself");
             var path = Locate(file, folder) ?? throw new ConfigException(position, $"the included file was not found in {folder} or {ShippedFolder}");
             Parse(ReadText(path), file, Path.GetDirectoryName(path)!, into, depth + 1);
         }
@@ -77,14 +77,14 @@ internal sealed class HoconFile
             // A pipe or a device has no length to check first.
             using var file = File.OpenRead(path);
             using var bytes = new MemoryStream();
-            var chunk = new byte[LeastBytes];
+            var chunk = new byte[MinBytesPerFile];
             while (bytesLeft >= 0 && file.Read(chunk) is > 0 and var read)
             {
                 bytes.Write(chunk, 0, read);
                 bytesLeft -= read;
             }
 
-            bytesLeft -= Math.Max(0, LeastBytes - (int)bytes.Length);
+            bytesLeft -= Math.Max(0, MinBytesPerFile - (int)bytes.Length);
             if (bytesLeft < 0) throw new ConfigException(path, $"a file and its includes may have at most {MaxBytes >> 20} MiB");
             return FileText.Decode(bytes.ToArray());
         }

@@ -18,7 +18,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
     public void Parse()
     {
         scanner.SkipBlank();
-        if (scanner.Sees("{")) ParseBraces(section);
+        if (scanner.IsAt("{")) ParseBraces(section);
         ParseStatements(section);
         if (!scanner.IsAtEnd) throw scanner.Error("unmatched '}'");
     }
@@ -37,9 +37,9 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         {
             scanner.Key = parent;
             scanner.SkipBlank();
-            if (scanner.IsAtEnd || scanner.Sees("}")) return;
+            if (scanner.IsAtEnd || scanner.IsAt("}")) return;
             if (scanner.Skip(",")) continue;
-            if (scanner.AfterWord(Include) is not (null or '=' or ':' or '{')) ParseInclude(parent);
+            if (scanner.PeekAfterWord(Include) is not (null or '=' or ':' or '{')) ParseInclude(parent);
             else ParseField(parent);
         }
     }
@@ -49,7 +49,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         var start = scanner.Position;
         scanner.Skip(Include);
         scanner.SkipBlank();
-        if (!scanner.Sees("\"")) throw scanner.Error("include needs a file name in quotes, as in include \"dcron.conf\"", start);
+        if (!scanner.IsAt("\"")) throw scanner.Error("include needs a file name in quotes, as in include \"dcron.conf\"", start);
         include(scanner.ReadQuoted(), parent, start);
     }
 
@@ -60,7 +60,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         scanner.SkipBlank();
         var appends = scanner.Skip("+=");
         // Until here, the "key" may be a stray piece of a credential, so the error does not name it.
-        if (!appends && !scanner.Sees("{") && !scanner.Skip("=") && !scanner.Skip(":"))
+        if (!appends && !scanner.IsAt("{") && !scanner.Skip("=") && !scanner.Skip(":"))
             throw scanner.Error("expected key = value. Put a key or value that has special characters in double quotes", origin);
 
         scanner.Key = path;
@@ -74,7 +74,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         do
         {
             while (scanner.ReadSpace().Length > 0 || scanner.Skip(".")) continue;
-            var isQuoted = scanner.Sees("\"");
+            var isQuoted = scanner.IsAt("\"");
             var segment = isQuoted ? scanner.ReadQuoted() : scanner.ReadUnquotedKey();
             if (!isQuoted && segment.Length == 0) throw scanner.Error("expected a key, as in dcron.http.port = 8080");
             path = HoconPath.Append(path, segment);
@@ -82,7 +82,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
             if (HoconPath.IsTooLong(path)) throw scanner.Error(HoconPath.TooLong);
             scanner.ReadSpace();
         }
-        while (scanner.Sees("."));
+        while (scanner.IsAt("."));
         return path;
     }
 
@@ -94,9 +94,9 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         while (true)
         {
             var parts = ParseParts(isInList: false);
-            if (!scanner.Sees("{"))
+            if (!scanner.IsAt("{"))
             {
-                if ((parts.IsEmpty && !hasSection) || (isOnNextLine && !hasSection && scanner.Sees("=")))
+                if ((parts.IsEmpty && !hasSection) || (isOnNextLine && !hasSection && scanner.IsAt("=")))
                     throw scanner.Error("has no value. Use \"\" for an empty string", origin);
                 if (!parts.IsEmpty) Add(path, parts, origin);
                 if (!IsAtEndOfValue) throw scanner.Error(NeedsQuotes);
@@ -110,11 +110,11 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
             hasSection = true;
             // Only a substitution or another section can continue it. Anything else is the next statement.
             scanner.ReadSpace();
-            if (!scanner.Sees("${") && !scanner.Sees("{")) return;
+            if (!scanner.IsAt("${") && !scanner.IsAt("{")) return;
         }
     }
 
-    private bool IsAtEndOfValue => scanner.IsAtEnd || scanner.SeesComment || scanner.Sees("\n") || scanner.Sees(",") || scanner.Sees("}");
+    private bool IsAtEndOfValue => scanner.IsAtEnd || scanner.IsAtComment || scanner.IsAt("\n") || scanner.IsAt(",") || scanner.IsAt("}");
 
     private ImmutableArray<ValuePart> ParseParts(bool isInList)
     {
@@ -130,9 +130,9 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
 
     private ValuePart? ParsePart(bool isInList)
     {
-        if (scanner.Sees("\"")) return new ValuePart.Text(scanner.ReadQuoted());
-        if (scanner.Sees("${")) return ParseSubstitution();
-        if (scanner.Sees("[")) return isInList ? throw scanner.Error("is a list of lists; expected a list of strings") : ParseList();
+        if (scanner.IsAt("\"")) return new ValuePart.Text(scanner.ReadQuoted());
+        if (scanner.IsAt("${")) return ParseSubstitution();
+        if (scanner.IsAt("[")) return isInList ? throw scanner.Error("is a list of lists; expected a list of strings") : ParseList();
         return scanner.ReadUnquoted() is { Length: > 0 } word ? new ValuePart.Text(word) : null;
     }
 
@@ -144,7 +144,7 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
         for (scanner.SkipBlank(); !scanner.Skip("]"); scanner.SkipBlank())
         {
             if (scanner.IsAtEnd) throw scanner.Error("'[' is never closed", start);
-            if (scanner.Sees("}")) throw scanner.Error($"'}}' does not match the '[' on line {line}");
+            if (scanner.IsAt("}")) throw scanner.Error($"'}}' does not match the '[' on line {line}");
             entries.Add(ParseEntry());
             scanner.SkipBlank();
             scanner.Skip(",");
@@ -156,8 +156,8 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
     private ImmutableArray<ValuePart> ParseEntry()
     {
         var parts = ParseParts(isInList: true);
-        if (parts.IsEmpty && scanner.Sees("{")) throw scanner.Error("is a list of sections; expected a list of strings");
-        if (!IsAtEndOfValue && !scanner.Sees("]")) throw scanner.Error(NeedsQuotes);
+        if (parts.IsEmpty && scanner.IsAt("{")) throw scanner.Error("is a list of sections; expected a list of strings");
+        if (!IsAtEndOfValue && !scanner.IsAt("]")) throw scanner.Error(NeedsQuotes);
         return parts.IsEmpty ? throw scanner.Error("has an empty list entry") : parts;
     }
 

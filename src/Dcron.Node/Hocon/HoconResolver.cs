@@ -22,26 +22,26 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     public IReadOnlyList<Setting> Resolve()
     {
         var all = new Settings();
-        for (var index = 0; index < assignments.Count; index++) all.Set(SettingsOf(index));
+        for (var index = 0; index < assignments.Count; index++) all.Set(ResolveAssignment(index));
         return [.. all.All];
     }
 
     private static bool AreRelated(string a, string b) => a == b || HoconPath.IsUnder(a, b) || HoconPath.IsUnder(b, a);
 
-    private List<Setting> SettingsOf(int index)
+    private List<Setting> ResolveAssignment(int index)
     {
         if (resolved.TryGetValue(index, out var known)) return known;
         if (!resolving.Add(index)) throw Error(index, "its substitutions form a cycle");
         if (resolving.Count > MaxDepth) throw Error(index, $"substitutions may be nested at most {MaxDepth} deep");
-        var settings = assignments[index].Value.IsEmpty ? [Blank(index) with { IsEmptySection = true }] : Concatenate(index, assignments[index].Value);
+        var settings = assignments[index].Value.IsEmpty ? [EmptySetting(index) with { IsEmptySection = true }] : Concatenate(index, assignments[index].Value);
         resolving.Remove(index);
         return resolved[index] = settings;
     }
 
     private List<Setting> Concatenate(int index, ImmutableArray<ValuePart> parts)
     {
-        var own = Blank(index);
-        var pieces = parts.SelectMany(part => PiecesOf(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))).ToList();
+        var own = EmptySetting(index);
+        var pieces = parts.SelectMany(part => ResolvePart(index, part).Select(value => (IsSpace: part is ValuePart.Space, Value: value))).ToList();
         var values = pieces.Where(piece => !piece.IsSpace).Select(piece => piece.Value).ToList();
         if (values.TrueForAll(value => value.Path != own.Path || value.IsEmptySection)) return values;
         if (values.Exists(value => value.Path != own.Path || value.IsEmptySection)) throw Error(index, "a section cannot be combined with a value");
@@ -57,15 +57,15 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
         return [own with { List = [.. values.SelectMany(value => value.List ?? [])] }];
     }
 
-    private IEnumerable<Setting> PiecesOf(int index, ValuePart part) => part switch
+    private IEnumerable<Setting> ResolvePart(int index, ValuePart part) => part switch
     {
-        ValuePart.Text text => [Blank(index) with { Text = text.Value }],
-        ValuePart.Space space => [Blank(index) with { Text = space.Value }],
-        ValuePart.List list => [Blank(index) with { List = [.. list.Entries.Select(entry => EntryOf(index, entry))] }],
+        ValuePart.Text text => [EmptySetting(index) with { Text = text.Value }],
+        ValuePart.Space space => [EmptySetting(index) with { Text = space.Value }],
+        ValuePart.List list => [EmptySetting(index) with { List = [.. list.Entries.Select(entry => ResolveListEntry(index, entry))] }],
         _ => Substitute(index, (ValuePart.Substitution)part),
     };
 
-    private string EntryOf(int index, ImmutableArray<ValuePart> entry) =>
+    private string ResolveListEntry(int index, ImmutableArray<ValuePart> entry) =>
         Concatenate(index, entry) is [{ List: null, IsEmptySection: false } value] && value.Path == assignments[index].Path
             ? value.Text ?? "null"
             : throw Error(index, "a list entry must be a string. To extend a list, write ${KEY} [ENTRY]");
@@ -73,7 +73,7 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     /// <summary>Returns the referenced settings, relocated to the assignment's path.</summary>
     private List<Setting> Substitute(int index, ValuePart.Substitution substitution)
     {
-        var own = Blank(index);
+        var own = EmptySetting(index);
         foreach (var target in new[] { HoconPath.Join(substitution.Section, substitution.Path), substitution.Path }.Distinct())
         {
             if (ValuesAt(target, index) is not { Count: > 0 } found) continue;
@@ -86,26 +86,26 @@ internal sealed class HoconResolver(IReadOnlyList<Assignment> assignments, Setti
     private List<Setting> ValuesAt(string target, int index)
     {
         var end = AreRelated(target, assignments[index].Path) ? index : assignments.Count;
-        Spend(index, end);
+        ChargeWork(index, end);
         var related = Enumerable.Range(0, end).Where(other => AreRelated(assignments[other].Path, target));
         var values = new Settings();
-        foreach (var setting in below.At(target).Concat(related.SelectMany(SettingsOf)))
+        foreach (var setting in below.At(target).Concat(related.SelectMany(ResolveAssignment)))
         {
             var size = (setting.Text?.Length ?? 0) + (setting.List?.Sum(entry => entry.Length + IntPtr.Size) ?? 0);
-            Spend(index, size + setting.Path.Length + assignments[index].Path.Length);
+            ChargeWork(index, size + setting.Path.Length + assignments[index].Path.Length);
             values.Set(setting);
         }
 
         return [.. values.At(target)];
     }
 
-    private void Spend(int index, int amount)
+    private void ChargeWork(int index, int amount)
     {
         work += amount;
         if (work > MaxWork) throw Error(index, "the substitutions of this file are too many or too large. Write the values out");
     }
 
-    private Setting Blank(int index) => new(assignments[index].Path, null, null, assignments[index].Origin);
+    private Setting EmptySetting(int index) => new(assignments[index].Path, null, null, assignments[index].Origin);
 
     private ConfigException Error(int index, string message) => new(assignments[index].Origin, $"{assignments[index].Path}: {message}");
 }

@@ -24,17 +24,17 @@ internal sealed class HoconScanner(string text, string file)
     /// <summary>The key to name in error messages, or empty for none.</summary>
     public string Key { get; set; } = "";
 
-    public bool SeesComment => Sees("#") || Sees("//");
+    public bool IsAtComment => IsAt("#") || IsAt("//");
 
-    public bool Sees(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
+    public bool IsAt(string token) => text.AsSpan(at).StartsWith(token, StringComparison.Ordinal);
 
     /// <summary>If <paramref name="word"/> is next and is followed by white space or a quote, returns the first non-space character after it. Otherwise null.</summary>
-    public char? AfterWord(string word) =>
-        Sees(word) && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest && rest.TrimStart() is [var next, ..] ? next : null;
+    public char? PeekAfterWord(string word) =>
+        IsAt(word) && text.AsSpan(at + word.Length) is [' ' or '\t' or '\n' or '"', ..] rest && rest.TrimStart() is [var next, ..] ? next : null;
 
     public bool Skip(string token)
     {
-        if (!Sees(token)) return false;
+        if (!IsAt(token)) return false;
         Read(token.Length);
         return true;
     }
@@ -42,9 +42,9 @@ internal sealed class HoconScanner(string text, string file)
     /// <summary>Skips white space, line ends and comments.</summary>
     public void SkipBlank()
     {
-        while (!IsAtEnd && (SeesComment || char.IsWhiteSpace(text[at])))
+        while (!IsAtEnd && (IsAtComment || char.IsWhiteSpace(text[at])))
         {
-            if (SeesComment) ReadWhile(c => c != '\n');
+            if (IsAtComment) ReadWhile(c => c != '\n');
             else Advance();
         }
     }
@@ -54,14 +54,14 @@ internal sealed class HoconScanner(string text, string file)
     public string ReadUnquoted() => ReadWhile(c => !char.IsWhiteSpace(c) && IsUnquoted(c));
 
     /// <summary>One segment of a path, which may contain spaces.</summary>
-    public string ReadUnquotedKey() => ReadWhile(c => c is not ('.' or '\n') && IsUnquoted(c) && !Sees("+=")).TrimEnd();
+    public string ReadUnquotedKey() => ReadWhile(c => c is not ('.' or '\n') && IsUnquoted(c) && !IsAt("+=")).TrimEnd();
 
     public string ReadQuoted()
     {
         var start = Position;
         if (Skip(TripleQuote))
         {
-            var raw = ReadWhile(_ => !Sees(TripleQuote) || Sees(TripleQuote + '"'));
+            var raw = ReadWhile(_ => !IsAt(TripleQuote) || IsAt(TripleQuote + '"'));
             return Skip(TripleQuote) ? raw : throw Error("unterminated \"\"\" string", start);
         }
 
@@ -69,8 +69,8 @@ internal sealed class HoconScanner(string text, string file)
         var read = new StringBuilder();
         while (!Skip("\""))
         {
-            if (IsAtEnd || Sees("\n")) throw Error("unterminated quoted string", start);
-            read.Append(Sees("\\") ? ReadEscape() : Advance());
+            if (IsAtEnd || IsAt("\n")) throw Error("unterminated quoted string", start);
+            read.Append(IsAt("\\") ? ReadEscape() : Advance());
         }
 
         return read.ToString();
@@ -78,7 +78,7 @@ internal sealed class HoconScanner(string text, string file)
 
     public ConfigException Error(string message, string? position = null) => new(position ?? Position, Key.Length > 0 ? $"{Key}: {message}" : message);
 
-    private bool IsUnquoted(char c) => !NeedQuotes.Contains(c) && !SeesComment;
+    private bool IsUnquoted(char c) => !NeedQuotes.Contains(c) && !IsAtComment;
 
     private char ReadEscape()
     {

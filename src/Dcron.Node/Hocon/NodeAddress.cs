@@ -10,10 +10,10 @@ internal static class NodeAddress
     public const string BoundKey = $"{Remoting}.hostname";
     public const string PublicKey = $"{Remoting}.public-hostname";
 
-    public static string HostOf(Settings settings) =>
-        (settings.Find(PublicKey)?.Text is { Length: > 0 } told ? told : settings.Find(BoundKey)?.Text ?? "").Trim('[', ']');
+    public static string GetAdvertisedHost(Settings settings) =>
+        (settings.Find(PublicKey)?.Text is { Length: > 0 } advertised ? advertised : settings.Find(BoundKey)?.Text ?? "").Trim('[', ']');
 
-    public static string Of(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
+    public static string Format(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
 
     /// <summary>Whether the text identifies a single machine in a form that a certificate can contain.</summary>
     public static bool IsHost(string? text)
@@ -33,6 +33,6 @@ internal static class NodeAddress
         if (colon <= 0) return null;
         var host = text[..colon].Trim('[', ']');
         if (!IsHost(host) || !ushort.TryParse(text[(colon + 1)..], out var port) || port == 0) return null;
-        return Of(host, port) == text ? new DnsEndPoint(host, port) : null;
+        return Format(host, port) == text ? new DnsEndPoint(host, port) : null;
     }
 }

@@ -9,21 +9,21 @@ internal static class Overlays
     /// <summary><c>DCRON__HTTP__PORT=8081</c> sets <c>dcron.http.port</c>. The name is lowercased, two underscores become a dot, and one becomes a dash.</summary>
     public static IEnumerable<Setting> FromEnvironment(IDictionary variables, Func<string, Expected?> expects)
     {
-        var names = variables.Keys.Cast<string>().Where(IsOurs).Order(StringComparer.Ordinal);
-        return names.Select(name => Value(PathOf(name), (string?)variables[name] ?? "", $"environment variable {name}", expects)).ToList();
+        var names = variables.Keys.Cast<string>().Where(IsSettingVariable).Order(StringComparer.Ordinal);
+        return names.Select(name => ParseSetting(ToSettingPath(name), (string?)variables[name] ?? "", $"environment variable {name}", expects)).ToList();
     }
 
     /// <exception cref="ConfigException">An argument is not of the form <c>path=value</c>.</exception>
     public static IEnumerable<Setting> FromOptions(IEnumerable<string> arguments, Func<string, Expected?> expects) =>
         arguments.Select((argument, index) =>
         {
-            var equals = EqualsOf(argument);
+            var equals = IndexOfSeparator(argument);
             if (equals <= 0) throw new ConfigException([new Problem($"--set number {index + 1}", "expected path=value", "dcron.http.port=8081")]);
-            return Value(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
+            return ParseSetting(argument[..equals].Trim(), argument[(equals + 1)..].Trim(), "--set", expects);
         }).ToList();
 
     // A quoted key may contain '=': dcron.limits.labels."pool=db"=4
-    private static int EqualsOf(string argument)
+    private static int IndexOfSeparator(string argument)
     {
         var quoted = false;
         for (var i = 0; i < argument.Length; i++)
@@ -35,13 +35,13 @@ internal static class Overlays
         return -1;
     }
 
-    private static bool IsOurs(string name) =>
+    private static bool IsSettingVariable(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase) || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase);
 
-    private static string PathOf(string name) =>
+    private static string ToSettingPath(string name) =>
         name.ToLowerInvariant().Split("__").Select(s => s.Replace('_', '-')).Aggregate("", HoconPath.Append);
 
-    private static Setting Value(string path, string text, string origin, Func<string, Expected?> expects)
+    private static Setting ParseSetting(string path, string text, string origin, Func<string, Expected?> expects)
     {
         if (HoconPath.IsTooLong(path)) throw new ConfigException(origin, HoconPath.TooLong);
         var shown = HoconPath.Shorten(path);
@@ -56,14 +56,14 @@ internal static class Overlays
         }
 
         if (text.StartsWith('[') && text.EndsWith(']'))
-            return new Setting(path, null, Elements(text[1..^1]), origin);
+            return new Setting(path, null, SplitList(text[1..^1]), origin);
         if (expects(path) != Expected.List)
             return new Setting(path, text, null, origin);
-        return new Setting(path, null, Elements(text), origin);
+        return new Setting(path, null, SplitList(text), origin);
     }
 
     private static bool IsQuoted(string text) => text.Length >= 2 && text[0] == '"' && text[^1] == '"';
 
-    private static ImmutableArray<string> Elements(string text) =>
+    private static ImmutableArray<string> SplitList(string text) =>
         [.. text.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)];
 }

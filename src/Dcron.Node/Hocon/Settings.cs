@@ -44,7 +44,7 @@ internal sealed class Settings
 
     public IEnumerable<Setting> All => paths.Select(path => byPath[path]);
 
-    public Setting? Find(string path) => byPath.GetValueOrDefault(Released(path));
+    public Setting? Find(string path) => byPath.GetValueOrDefault(ToReleasedPath(path));
 
     public IEnumerable<Setting> Under(string section) => PathsUnder(section).Select(path => byPath[path]).Where(setting => !setting.IsEmptySection);
 
@@ -60,7 +60,7 @@ internal sealed class Settings
 
     public void Set(Setting setting)
     {
-        setting = setting with { Path = Released(setting.Path) };
+        setting = setting with { Path = ToReleasedPath(setting.Path) };
         var replaced = PathsUnder(setting.Path).ToList();
         if (setting.IsEmptySection && replaced.Count > 0) return;
 
@@ -92,7 +92,7 @@ internal sealed class Settings
         void Line(int depth, string line) => text.Append(' ', depth * 2).Append(line).Append('\n');
     }
 
-    private static string Released(string path) =>
+    private static string ToReleasedPath(string path) =>
         Aliases.FirstOrDefault(alias => path == alias.Key || HoconPath.IsUnder(path, alias.Key)) is ({ } standard, var released)
             ? released + path[standard.Length..]
             : path;

@@ -12,7 +12,7 @@ using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Alerts.Managed;
-using Dcron.Application.Night;
+using Dcron.Application.RunReports;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
@@ -24,7 +24,7 @@ internal static class AlertHosting
     /// <summary>Call this after adding the actor system, which must start first.</summary>
     public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config, Lazy<OutageState> outages)
     {
-        if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
+        if (!config.HasRole(NodeRoles.Scheduler) && !config.HasRole(NodeRoles.Api)) return services;
         return services
             .AddSingleton<OutageProbe>()
             .AddSingleton<IOutageProbe>(s => s.GetRequiredService<OutageProbe>())
@@ -49,7 +49,7 @@ internal static class AlertHosting
                 config.DataDir, () => Path.Combine(config.DataDir, settings.Value.KeyDir), s.GetRequiredService<ILogger<ChannelFiles>>()))
             .AddSingleton<ChannelCopy>()
             .AddSingleton<ChannelDirectory>()
-            .AddSingleton(s => AlertingOf(s, config, s.GetRequiredService<ChannelDirectory>()))
+            .AddSingleton(s => CreateAlerting(s, config, s.GetRequiredService<ChannelDirectory>()))
             .AddSingleton(_ => outages.Value)
             .AddHostedService<OutageWatch>();
     }
@@ -60,28 +60,28 @@ internal static class AlertHosting
             ? akka.WithActors((system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name))
             : akka;
 
-    private static Alerting AlertingOf(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
-        new(channels.Policies, () => SenderOf(services, config, channels.Effective), () => ClientOf(services));
+    private static Alerting CreateAlerting(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
+        new(channels.Policies, () => CreateSender(services, config, channels.Effective), () => GetUnguardedClient(services));
 
-    private static IDcronClient ClientOf(IServiceProvider services) => services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+    private static IDcronClient GetUnguardedClient(IServiceProvider services) => services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
 
-    private static AlertSender SenderOf(IServiceProvider services, NodeConfig config, AlertSettings settings)
+    private static AlertSender CreateSender(IServiceProvider services, NodeConfig config, AlertSettings settings)
     {
-        var (site, clock) = (config.PublicUrl ?? OwnSite(config), TimeProvider.System);
+        var (site, clock) = (config.PublicUrl ?? GetOwnBaseUrl(config), TimeProvider.System);
         var (http, tokens) = (services.GetRequiredService<HttpSender>(), services.GetRequiredService<OAuthTokens>());
         return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
             Cluster = services.GetRequiredService<DcronSettings>().ClusterName,
-            Site = site,
-            WriteLetter = (question, cancel) => NightDigest.WriteAsync(
-                ClientOf(services), services.GetService<IAudit>() is { IsOn: true } audit ? audit : null, services.GetRequiredService<IAlertClient>(),
+            PublicUrl = site,
+            WriteDigest = (question, cancel) => RunReportDigest.WriteAsync(
+                GetUnguardedClient(services), services.GetService<IAudit>() is { IsEnabled: true } audit ? audit : null, services.GetRequiredService<IAlertClient>(),
                 question, site, clock, cancel),
         };
     }
 
-    private static Uri? OwnSite(NodeConfig config)
+    private static Uri? GetOwnBaseUrl(NodeConfig config)
     {
-        if (!config.Has(NodeRoles.Api) || config.Http.Port == 0) return null;
+        if (!config.HasRole(NodeRoles.Api) || config.Http.Port == 0) return null;
         var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name ? name : config.RemotingHost;
         var host = config.Http.Address.Equals(IPAddress.Any) || config.Http.Address.Equals(IPAddress.IPv6Any) ? known : config.Http.Address.ToString();
         return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.Http.Port).Uri;

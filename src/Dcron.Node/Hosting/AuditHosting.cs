@@ -13,7 +13,7 @@ namespace Dcron.Node.Hosting;
 /// <summary>Adds the audit log to a node.</summary>
 internal static class AuditHosting
 {
-    private static readonly TimeSpan LastTry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(2);
 
     public static IServiceCollection AddDcronAudit(this IServiceCollection services, NodeConfig config) =>
         IsOn(config) ? services.AddSingleton<IAudit>(Open).AddSingleton<IAccessObserver, AuditObserver>() : services.AddSingleton<IAudit, NoAudit>();
@@ -21,7 +21,7 @@ internal static class AuditHosting
     /// <summary>Runs on every scheduler node, because the API nodes decide whether anything is recorded.</summary>
     public static void StartStore(ActorSystem system, NodeConfig config)
     {
-        var (store, maxAge) = (AuditStore.Of(config.Storage), config.Hocon.GetTimeSpan("dcron.audit.max-age"));
+        var (store, maxAge) = (AuditStore.Create(config.Storage), config.Hocon.GetTimeSpan("dcron.audit.max-age"));
         system.ActorOf(Props.Create(() => new AuditActor(store, maxAge, TimeProvider.System)), AuditActor.Name);
         AtShutdown(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate, () => store.DisposeAsync().AsTask());
     }
@@ -37,7 +37,7 @@ internal static class AuditHosting
         var (system, settings) = (services.GetRequiredService<ActorSystem>(), services.GetRequiredService<DcronSettings>());
         var link = new AuditLink(new ClusterPeers(system).Audits, settings.ClientTimeout / 2);
         var audit = new AuditLog(link, settings.NodeName, TimeProvider.System, system.Log);
-        AtShutdown(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () => audit.CloseAsync(LastTry));
+        AtShutdown(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () => audit.CloseAsync(FinalFlushTimeout));
         return audit;
     }
 

@@ -15,7 +15,7 @@ namespace Dcron.Node.Hosting;
 /// <summary>Runs a node's watched crontabs. It starts before the cluster host and outlives it, so per-node lines run without a cluster.</summary>
 internal sealed class CrontabHost : IAsyncDisposable
 {
-    private static readonly TimeSpan LeastDrain = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan MinDrainTimeout = TimeSpan.FromSeconds(5);
 
     private readonly IHost host;
     private readonly SpoolServer? spool;
@@ -41,7 +41,7 @@ internal sealed class CrontabHost : IAsyncDisposable
         var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab")) { Settings = config.Crontabs };
         builder.Services
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
-            .AddSingleton(reloader.OfProcess)
+            .AddSingleton(reloader.ProcessConfig)
             .AddAkka("crontabs", (akka, services) => akka
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
                 .WithNodeLog(log, services)
@@ -50,7 +50,7 @@ internal sealed class CrontabHost : IAsyncDisposable
         var host = builder.Build();
         await host.StartAsync();
         var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
-        var paths = config.Crontabs.System.Append(config.Crontabs.Spool).Append(config.Crontabs.File).OfType<string>();
+        var paths = config.Crontabs.SystemPaths.Append(config.Crontabs.SpoolDirectory).Append(config.Crontabs.File).OfType<string>();
         log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
         // Report readiness without waiting for the cluster, which may only become reachable through an @reboot line.
         new SystemdNotifier().Notify(ServiceState.Ready);
@@ -61,7 +61,7 @@ internal sealed class CrontabHost : IAsyncDisposable
     /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
     /// <param name="timeLeft">The remainder of the drain timeout.</param>
     public Task DrainAsync(bool isRestart, TimeSpan timeLeft) => ExecutorShutdown.RunAsync(
-        host.Services.GetRequiredService<ActorSystem>(), isRestart, timeLeft > LeastDrain ? timeLeft : LeastDrain, TimeProvider.System);
+        host.Services.GetRequiredService<ActorSystem>(), isRestart, timeLeft > MinDrainTimeout ? timeLeft : MinDrainTimeout, TimeProvider.System);
 
     public async ValueTask DisposeAsync()
     {

@@ -22,27 +22,27 @@ internal static class DcronAccess
             s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
             s.GetRequiredService<TokenCopy>(),
             s.GetRequiredService<DcronSettings>().ClientTimeout));
-        if (!config.Has(NodeRoles.Scheduler)) return services;
+        if (!config.HasRole(NodeRoles.Scheduler)) return services;
         return services
-            .AddSingleton(s => ActivatorUtilities.CreateInstance<AdminTokenIntake>(s, config.DataDir, () => s.GetRequiredService<ITokenClient>()))
-            .AddHostedService(s => s.GetRequiredService<AdminTokenIntake>());
+            .AddSingleton(s => ActivatorUtilities.CreateInstance<AdminTokenImporter>(s, config.DataDir, () => s.GetRequiredService<ITokenClient>()))
+            .AddHostedService(s => s.GetRequiredService<AdminTokenImporter>());
     }
 
-    /// <summary>Call this before <see cref="FollowTokens"/>. A node that must not keep offline tokens deletes any that remain from an earlier configuration.</summary>
+    /// <summary>Call this before <see cref="SubscribeToTokens"/>. A node that must not keep offline tokens deletes any that remain from an earlier configuration.</summary>
     public static void KeepOfflineTokens(NodeConfig config, IServiceProvider services)
     {
         var tokens = new OfflineTokens(config.DataDir, TimeProvider.System);
-        if (config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true } && config.Has(NodeRoles.Api))
-            tokens.Follow(services.GetRequiredService<TokenCopy>());
+        if (config is { Crontabs.WatchesAny: true, Access.Required: true, ActorSettings.IsOnlyScheduler: true } && config.HasRole(NodeRoles.Api))
+            tokens.SaveOnChange(services.GetRequiredService<TokenCopy>());
         else
             tokens.Save(TokenState.Empty);
     }
 
     /// <summary>Starts the token subscriber on an API node.</summary>
-    public static void FollowTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
+    public static void SubscribeToTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
-        var (copy, asks) = (services.GetRequiredService<TokenCopy>(), services.GetRequiredService<AccessSettings>().Required);
+        var (copy, authRequired) = (services.GetRequiredService<TokenCopy>(), services.GetRequiredService<AccessSettings>().Required);
         var scheduler = registry.Get<SchedulerProxy>();
-        system.ActorOf(Props.Create(() => new TokenSubscriber(copy, scheduler, asks, TimeProvider.System)), TokenSubscriber.Name);
+        system.ActorOf(Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)), TokenSubscriber.Name);
     }
 }

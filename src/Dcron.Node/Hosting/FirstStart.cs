@@ -16,7 +16,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     // Marks an import in progress, so that an interrupted node resumes it at its next start.
-    private readonly string unfinished = Path.Combine(config.DataDir, config.Name + ".first-start");
+    private readonly string progressMarker = Path.Combine(config.DataDir, config.Name + ".first-start");
 
     /// <summary>Waits for the scheduler without a timeout.</summary>
     public async Task LoadAsync(CancellationToken cancel)
@@ -46,7 +46,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
 
     private async Task LoadAsync(string file, CancellationToken cancel)
     {
-        if (!File.Exists(unfinished) && (await WhenSchedulerAnswersAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0)
+        if (!File.Exists(progressMarker) && (await RetryUntilAvailableAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0)
         {
             log.LogInformation("{File} was not loaded: jobs already exist (dcron.first-start.crontab applies only to the first start)", file);
             return;
@@ -55,25 +55,25 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         var (text, existing) = (FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new HashSet<JobId>());
         // Release 0.2.0 may have started this import with different job names.
         foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
-            if (await WhenSchedulerAnswersAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
-        var crontab = CrontabReader.Read(text, new CrontabOptions { Exists = existing.Contains });
-        PrivateFile.Write(unfinished, $"Jobs of {file} are being loaded.\n");
+            if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
+        var crontab = CrontabReader.Read(text, new CrontabOptions { JobExists = existing.Contains });
+        PrivateFile.Write(progressMarker, $"Jobs of {file} are being loaded.\n");
         if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
         foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());
         foreach (var job in crontab.Jobs)
         {
-            var reply = await WhenSchedulerAnswersAsync(() => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel), cancel);
+            var reply = await RetryUntilAvailableAsync(() => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel), cancel);
             if (reply is JobReply.Refused refused) log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
         }
 
-        File.Delete(unfinished);
+        File.Delete(progressMarker);
         var zones = crontab.Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC").Distinct().DefaultIfEmpty("UTC");
         log.LogInformation(
             "Loaded {Count} jobs from {File} because the cluster had no jobs. Time zone: {Zone}. To follow edits and the node's TZ, use 'dcrond --crontab'",
             crontab.Jobs.Length, file, string.Join(", ", zones));
     }
 
-    private async Task<T> WhenSchedulerAnswersAsync<T>(Func<Task<T>> call, CancellationToken cancel)
+    private async Task<T> RetryUntilAvailableAsync<T>(Func<Task<T>> call, CancellationToken cancel)
     {
         while (true)
         {

@@ -21,16 +21,16 @@ namespace Dcron.Node.Hosting;
 internal static class LinkedHost
 {
     /// <summary>Whether this node runs as a linked executor. In <c>auto</c> mode it asks the cluster, without a timeout.</summary>
-    public static async Task<bool> IsChosenAsync(NodeConfig config, ILogger log, CancellationToken stop)
+    public static async Task<bool> ShouldLinkAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
-        var wish = config.Hocon.GetString(ConnectionRules.Key);
-        if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
+        var mode = config.Hocon.GetString(ConnectionRules.Key);
+        if (mode == "member" || config is { Seeds.IsEmpty: true, DiscoversSeeds: false } || ConnectionRules.WhyMustBeMember(config.Given) is not null) return false;
         // With this setting the operator wants the node to give up after a failed join, as a member does.
-        if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
-        log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", ContactOf(config).FindSeeds()));
-        if (wish == "link") return true;
+        if (mode == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
+        log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", CreateContact(config).FindSeeds()));
+        if (mode == "link") return true;
         var why = await LinkHosting.WhyNoLinkAsync(
-            ContactOf(config),
+            CreateContact(config),
             trouble => log.Warning("Waiting for the cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkDefaults.MovedAdvice),
             TimeProvider.System, stop);
         if (why is not null) log.Information("Joining as a cluster member because {Reason:l}", why);
@@ -40,7 +40,7 @@ internal static class LinkedHost
     public static IHost Build(NodeConfig config, ILogger log, NodeCrontabs? crontabs = null)
     {
         var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), config.ActorSettings, new SystemdNotifier());
-        var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
+        var port = new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
         builder.Services
             .AddSerilog(log)
@@ -54,7 +54,7 @@ internal static class LinkedHost
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
                 .WithNodeLog(log, services)
                 .WithReloads(config, services)
-                .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow, crontabs), TimeProvider.System))
+                .WithLink(settings, new LinkedExecutor(CreateContact(config), config.Traces, config.Tags, port, ReportReady, ApplyTrust, crontabs), TimeProvider.System))
             .AddDcronTrust(config);
         var host = builder.Build();
         // With watched crontabs the process outlives this host, and systemd would kill a service that says it is stopping.
@@ -62,7 +62,7 @@ internal static class LinkedHost
             host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
         return host;
 
-        void SayReady()
+        void ReportReady()
         {
             if (readiness.IsReady) return;
             readiness.IsReady = true;
@@ -70,11 +70,11 @@ internal static class LinkedHost
             log.Information("dcron is ready: {Address:l} (node {Node:l})", "linked", config.Name);
         }
 
-        void Follow(ClusterTrust told)
+        void ApplyTrust(ClusterTrust trust)
         {
             try
             {
-                config.TrustFiles?.Follow(told);
+                config.TrustFiles?.ApplyUpdate(trust);
             }
             catch (Exception e) when (TrustAgent.IsExpected(e))
             {
@@ -83,5 +83,5 @@ internal static class LinkedHost
         }
     }
 
-    private static ClusterContact ContactOf(NodeConfig config) => new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
+    private static ClusterContact CreateContact(NodeConfig config) => new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
 }

@@ -53,12 +53,12 @@ internal static partial class NodeHost
     public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
 
     // Disables Akka's automatic join, which would use the seeds or bootstrap a cluster if this node is the first seed.
-    private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
+    private static readonly Config DisableAutoJoin = "akka.cluster.seed-nodes = []";
 
     public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs, Lazy<OutageState> outages) =>
-        config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs, outages) : BuildPlain(config, log, crontabs, outages);
+        config.HasRole(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs, outages) : BuildWithoutWeb(config, log, crontabs, outages);
 
-    public static ApiSettings ApiSettingsOf(NodeConfig config) => new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
+    public static ApiSettings CreateApiSettings(NodeConfig config) => new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
     {
         PublicUrl = config.PublicUrl,
         PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
@@ -78,7 +78,7 @@ internal static partial class NodeHost
         });
         builder.Services
             .AddSingleton(ring)
-            .AddDcronApi(ApiSettingsOf(config))
+            .AddDcronApi(CreateApiSettings(config))
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
@@ -90,10 +90,10 @@ internal static partial class NodeHost
             .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
-        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
+        return builder.Build().UseJoinEndpoints(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
     }
 
-    private static IHost BuildPlain(NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
+    private static IHost BuildWithoutWeb(NodeConfig config, ILogger log, NodeCrontabs? crontabs, Lazy<OutageState> outages)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
         AddNode(builder, config, log, crontabs, outages);
@@ -130,10 +130,10 @@ internal static partial class NodeHost
             .AddSingleton<FirstStart>()
             .AddSingleton<Readiness>()
             .AddHostedService<ReadyNotice>();
-        if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
+        if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler))
             builder.Services.AddSingleton(services => new StoreHealth(
-                () => EtcdStatus.Of(EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known)));
-        else if (SqliteFolder.HealthOf(config.Storage) is { } files)
+                () => EtcdStatus.FromHealth(EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known)));
+        else if (SqliteFolder.CreateHealthCheck(config.Storage) is { } files)
             builder.Services.AddSingleton(files);
     }
 
@@ -142,41 +142,41 @@ internal static partial class NodeHost
 
     private static void Configure(AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services, ILogger log) => akka
         .AddHocon(config.Hocon, HoconAddMode.Prepend)
-        .AddHocon(config.KeepsList || config.FindsSeeds ? JoinsByItself : Config.Empty, HoconAddMode.Prepend)
+        .AddHocon(config.UsesMembershipTable || config.DiscoversSeeds ? DisableAutoJoin : Config.Empty, HoconAddMode.Prepend)
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
         .WithNodeLog(log, services)
         .WithReloads(config, services)
         .WithChannelSubscriber(services)
-        .WithActorsOfRoles(config, services)
+        .WithRoleActors(config, services)
         .AddStartup((system, registry) =>
         {
             var settings = services.GetRequiredService<DcronSettings>();
             // Run etcd compaction and member health checks on standby nodes too, which do not use the journal.
-            if (config.Etcd is not null && config.Has(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
+            if (config.Etcd is not null && config.HasRole(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
             var cluster = Cluster.Get(system);
             DcronAccess.KeepOfflineTokens(config, services);
-            if (config.Has(NodeRoles.Api))
+            if (config.HasRole(NodeRoles.Api))
             {
                 system.ActorOf(Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())), UpdateListener.Name);
                 DcronHosting.StartProjection(system, registry, services.GetRequiredService<JobProjection>(), TimeProvider.System);
-                DcronAccess.FollowTokens(system, registry, services);
+                DcronAccess.SubscribeToTokens(system, registry, services);
             }
 
-            if (config.Has(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
-            if (settings.Notifies) StartNotifier(config, services, system, registry, settings);
-            if (config is { StandsAlone: true, KeepsList: false }) cluster.Join(cluster.SelfAddress);
+            if (config.HasRole(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
+            if (settings.HasNotifier) StartNotifier(config, services, system, registry, settings);
+            if (config is { IsStandalone: true, UsesMembershipTable: false }) cluster.Join(cluster.SelfAddress);
             _ = config.SeedFinder?.JoinAsync(cluster);
         });
 
     // Actors start in this order.
-    private static AkkaConfigurationBuilder WithActorsOfRoles(this AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services)
+    private static AkkaConfigurationBuilder WithRoleActors(this AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services)
     {
         var (settings, traces, clock) = (services.GetRequiredService<DcronSettings>(), config.Traces, TimeProvider.System);
         var contact = new ClusterContact(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Joinable : null);
-        akka.WithMembership(settings, contact, MemberStore.Of(config.Storage), clock);
-        if (config.Has(NodeRoles.Scheduler))
+        akka.WithMembership(settings, contact, MemberStore.Create(config.Storage), clock);
+        if (config.HasRole(NodeRoles.Scheduler))
         {
             var formats = services.GetRequiredService<FormatGate>();
             akka.WithHistory(settings, services.GetRequiredService<PackedHistory>(), formats, clock)
@@ -193,15 +193,15 @@ internal static partial class NodeHost
                 .WithScheduler(settings, formats, traces, clock);
         }
 
-        if (config.Has(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
+        if (config.HasRole(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
         return akka.WithSchedulerProxy().WithTransport(settings, config.Trust, clock);
     }
 
     private static void StartNotifier(NodeConfig config, IServiceProvider services, ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings)
     {
         var client = DcronHosting.CreateClient(system, registry, settings, TimeProvider.System);
-        var post = new WebhookSender(WebhookSender.Client(), TimeProvider.System, services.GetRequiredService<ILogger<WebhookSender>>());
-        var notices = new DkronNotices(config.Webhooks, config.Name, client, post, TimeProvider.System);
+        var post = new WebhookSender(WebhookSender.CreateHttpClient(), TimeProvider.System, services.GetRequiredService<ILogger<WebhookSender>>());
+        var notices = new DkronWebhookNotifier(config.Webhooks, config.Name, client, post, TimeProvider.System);
         system.ActorOf(Props.Create(() => new NotifierActor(notices)), ClusterPeers.NotifierName);
     }
 }

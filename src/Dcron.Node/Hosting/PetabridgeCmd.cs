@@ -36,7 +36,7 @@ internal static partial class NodeHost
 internal sealed class DcronPaletteHandler(IServiceProvider services) : CommandPaletteHandler(Definition)
 {
     // Command definitions need no client. Only running a command does.
-    private static readonly OpsPalette Commands = DcronPalette.Of(client: null!, nodes: null!);
+    private static readonly OpsPalette Commands = DcronPalette.Create(client: null!, nodes: null!);
 
     internal static readonly CommandPalette Definition = new(Commands.Name, Commands.Commands.Select(Define).ToArray());
 
@@ -62,8 +62,8 @@ internal sealed class DcronPaletteActor : CommandHandlerActor
     {
         scope = services.CreateScope();
         var own = scope.ServiceProvider;
-        own.GetRequiredService<CallerContext>().Enter(Caller.Anybody, "127.0.0.1", "ops");
-        foreach (var command in DcronPalette.Of(own.GetRequiredService<IDcronClient>(), own.GetRequiredService<NodeService>()).Commands)
+        own.GetRequiredService<CallerContext>().SetCaller(Caller.Anonymous, "127.0.0.1", "ops");
+        foreach (var command in DcronPalette.Create(own.GetRequiredService<IDcronClient>(), own.GetRequiredService<NodeService>()).Commands)
             Process(command.Name, call => _ = AnswerAsync(command, call, Sender));
     }
 

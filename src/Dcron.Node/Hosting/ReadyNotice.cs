@@ -26,20 +26,20 @@ internal sealed class ReadyNotice(
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         using var stopping = lifetime.ApplicationStopping.Register(NotifyStopping);
-        await Completed(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
+        await WhenCalledBack(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
         var cluster = Cluster.Get(system);
-        if (config is { KeepsList: false, StandsAlone: false, FindsSeeds: false })
+        if (config is { UsesMembershipTable: false, IsStandalone: false, DiscoversSeeds: false })
             log.LogInformation("Joining the cluster through {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
-        await Completed(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
+        await WhenCalledBack(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
 
         systemd.Notify(ServiceState.Ready);
         services.GetRequiredService<Readiness>().IsReady = true;
         await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
         await WaitForValidLineAsync(stoppingToken);
-        if (config.Has(NodeRoles.Api))
-            log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", Address(cluster), config.Name, await JobsAsync(stoppingToken));
+        if (config.HasRole(NodeRoles.Api))
+            log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", GetDisplayAddress(cluster), config.Name, await DescribeJobCountAsync(stoppingToken));
         else
-            log.LogInformation("dcron is ready: {Address} (node {Node})", Address(cluster), config.Name);
+            log.LogInformation("dcron is ready: {Address} (node {Node})", GetDisplayAddress(cluster), config.Name);
     }
 
     // The probes fail until the crontab has a valid line, and the log must not contradict them.
@@ -57,7 +57,7 @@ internal sealed class ReadyNotice(
         if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);
     }
 
-    private async Task<string> JobsAsync(CancellationToken cancel)
+    private async Task<string> DescribeJobCountAsync(CancellationToken cancel)
     {
         try
         {
@@ -70,10 +70,10 @@ internal sealed class ReadyNotice(
         }
     }
 
-    private string Address(Cluster cluster) =>
+    private string GetDisplayAddress(Cluster cluster) =>
         services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() ?? cluster.SelfAddress.ToString();
 
-    private static Task Completed(Action<Action> register)
+    private static Task WhenCalledBack(Action<Action> register)
     {
         var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         register(() => completion.TrySetResult());

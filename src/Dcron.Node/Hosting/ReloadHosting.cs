@@ -16,7 +16,7 @@ internal static class ReloadHosting
     public static AkkaConfigurationBuilder WithReloads(this AkkaConfigurationBuilder akka, NodeConfig built, IServiceProvider services) =>
         akka.WithActors((system, _) =>
         {
-            var (applied, actors, alerts) = (built, ReloadedSettings.Of(system), services.GetService<Reloadable<AlertSettings>>());
+            var (applied, actors, alerts) = (built, ReloadedSettings.For(system), services.GetService<Reloadable<AlertSettings>>());
             services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(next =>
             {
                 Apply(applied, next, actors);
@@ -32,12 +32,12 @@ internal static class ReloadHosting
         // Apply the runner policy first, so that it already covers jobs that match the new tags.
         if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
-        var (agreed, published) = (ConfigReload.AgreedOf(next), actors.Profile.Value);
-        var exposure = Exposure.Of(next, Environment.IsPrivilegedProcess).ToList() is { Count: > 0 } found ? NodeProblems.Join(found) : null;
-        var isSame = next.Tags.SequenceEqual(before.Tags) && agreed.SequenceEqual(ConfigReload.AgreedOf(before));
+        var (agreed, published) = (ConfigReload.GetAgreedSettings(next), actors.Profile.Value);
+        var exposure = Exposure.FindProblems(next, Environment.IsPrivilegedProcess).ToList() is { Count: > 0 } found ? NodeProblems.Join(found) : null;
+        var isSame = next.Tags.SequenceEqual(before.Tags) && agreed.SequenceEqual(ConfigReload.GetAgreedSettings(before));
         if (!isSame || (next.ReloadProblem, exposure) != (published?.ReloadProblem, published?.Exposure))
             actors.Profile.Set(new NodeProfile((published?.Revision ?? 0) + 1, next.Tags, agreed) { ReloadProblem = next.ReloadProblem, Exposure = exposure });
 
-        bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsIn(path, section));
+        bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsInSection(path, section));
     }
 }

@@ -17,11 +17,11 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     private NodeConfig started = started;
     private TaskCompletionSource nextReload = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private NodeConfig? reloaded;
-    private Reloadable<NodeConfig>? ofHost;
-    private string? problem;
+    private Reloadable<NodeConfig>? hostConfig;
+    private string? reloadProblem;
 
     /// <summary>The current configuration, for components that live as long as the process.</summary>
-    public Reloadable<NodeConfig> OfProcess { get; } = new(started);
+    public Reloadable<NodeConfig> ProcessConfig { get; } = new(started);
 
     /// <summary>Completes after the next reload, whatever its result.</summary>
     public Task NextReload => Volatile.Read(ref nextReload).Task;
@@ -31,8 +31,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     {
         lock (gate)
         {
-            var host = build((reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with { ReloadProblem = problem });
-            ofHost = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
+            var host = build((reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with { ReloadProblem = reloadProblem });
+            hostConfig = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
             return host;
         }
     }
@@ -46,31 +46,31 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
             try
             {
                 var read = load();
-                started = ConfigReload.Resume(started, read);
+                started = ConfigReload.ResumeFromFallback(started, read);
                 var pending = ConfigReload.ChangedKeys(started, read);
                 if (read.Telemetry is not null) pending.Add("dcron.telemetry");
-                problem = RestartNotice(pending);
-                OfProcess.Set(started);
+                reloadProblem = RestartNotice(pending);
+                ProcessConfig.Set(started);
                 levels.Set(LogLevels.LevelOf(started));
                 log.Information("The configuration is valid again");
-                foreach (var warning in read.Warnings.Append(problem).OfType<string>()) log.Warning("{Warning}", warning);
-                Remember(read);
+                foreach (var warning in read.Warnings.Append(reloadProblem).OfType<string>()) log.Warning("{Warning}", warning);
+                SaveLastValidSettings(read);
                 return started;
             }
             catch (ConfigException e)
             {
-                throw new StartException(NodeExitCode.Configuration, $"Invalid configuration: {CausesOf(e)}");
+                throw new StartException(NodeExitCode.Configuration, $"Invalid configuration: {FormatProblems(e)}");
             }
         }
     }
 
     /// <summary>Persists the settings and node name, in case the next process finds an invalid configuration or a changed host name.</summary>
-    public void Remember(NodeConfig config)
+    public void SaveLastValidSettings(NodeConfig config)
     {
         try
         {
             LastValidSettings.Update(config);
-            config.NamedAfter?.Keep(config.DataDir);
+            config.NamedAfter?.SaveName(config.DataDir);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -91,8 +91,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             // Other errors may be transient, so they do not block the restart.
             if (e is not ConfigException invalid) return true;
-            log.Error("Restart refused, because the node would not start again. Invalid configuration: {Problems:l}", CausesOf(invalid));
-            Publish($"A restart was refused. Fix these errors, then restart or reload: {CausesOf(invalid)}");
+            log.Error("Restart refused, because the node would not start again. Invalid configuration: {Problems:l}", FormatProblems(invalid));
+            PublishProblem($"A restart was refused. Fix these errors, then restart or reload: {FormatProblems(invalid)}");
             return false;
         }
     }
@@ -108,34 +108,34 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
         catch (ConfigException e)
         {
-            var causes = CausesOf(e);
+            var causes = FormatProblems(e);
             log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", causes);
-            Publish($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
+            PublishProblem($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
         }
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
-            Publish($"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}");
+            PublishProblem($"The reload failed. Restart the node to apply its configuration. Cause: {Redaction.HideInText(e.Message)}");
         }
 
         Interlocked.Exchange(ref nextReload, new(TaskCreationOptions.RunContinuationsAsynchronously)).TrySetResult();
     }
 
-    private static string CausesOf(ConfigException error) => string.Join("; ", error.Problems);
+    private static string FormatProblems(ConfigException error) => string.Join("; ", error.Problems);
 
     // 'systemctl reload' prints nothing, so 'dcron doctor' must also list the pending settings.
     private static string? RestartNotice(List<string> pending) =>
         pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
 
     // Put the remedy first, because long text is truncated. Any viewer can read this text in the node list.
-    private void Publish(string failure)
+    private void PublishProblem(string failure)
     {
         try
         {
             lock (gate)
             {
-                problem = NodeProblems.Shorten(failure);
-                ofHost?.Set(ofHost.Value with { ReloadProblem = problem });
+                reloadProblem = NodeProblems.Shorten(failure);
+                hostConfig?.Set(hostConfig.Value with { ReloadProblem = reloadProblem });
             }
         }
         catch (Exception e)
@@ -152,21 +152,21 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         var next = ConfigReload.Merge(before, read);
         var pending = ConfigReload.ChangedKeys(next, read);
         var needsRestart = RestartNotice(pending);
-        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = needsRestart });
-        OfProcess.Set(next);
-        (reloaded, problem) = (next, needsRestart);
-        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder) Remember(read);
+        hostConfig?.Set(ConfigReload.Merge(hostConfig.Value, read) with { ReloadProblem = needsRestart });
+        ProcessConfig.Set(next);
+        (reloaded, reloadProblem) = (next, needsRestart);
+        if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder) SaveLastValidSettings(read);
 
         // The outcome is logged if either level allows it.
         var level = LogLevels.LevelOf(next);
-        levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Own.MinimumLevel));
-        Report(ConfigReload.ChangedKeys(before, next), pending);
+        levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Application.MinimumLevel));
+        LogChanges(ConfigReload.ChangedKeys(before, next), pending);
         foreach (var warning in read.Warnings.Except(started.Warnings)) log.Warning("{Warning}", warning);
         levels.Set(level);
     }
 
     // Log only the keys, because a value may be a secret.
-    private void Report(List<string> applied, List<string> pending)
+    private void LogChanges(List<string> applied, List<string> pending)
     {
         if (applied.Count > 0) log.Information("Reloaded the configuration and applied {Settings:l}", string.Join(", ", applied));
         else log.Information("Reloaded the configuration: no reloadable setting has changed");

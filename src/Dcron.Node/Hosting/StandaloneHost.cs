@@ -24,14 +24,14 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
 
     public bool HoldsHttpPort => web is not null;
 
-    /// <inheritdoc cref="StandaloneStatus.Set"/>
+    /// <inheritdoc cref="StandaloneStatus.SetFailure"/>
     public async Task ReportAsync(NodeConfig config, NodeExitCode code, string cause)
     {
-        (status ??= new StandaloneStatus(config.Name)).Set(code, cause);
+        (status ??= new StandaloneStatus(config.Name)).SetFailure(code, cause);
         try
         {
-            if (config.Has(NodeRoles.Api) || config.Has(NodeRoles.Scheduler)) alerts ??= await StartAlertsAsync(config, status);
-            if (config.Has(NodeRoles.Api) && !config.LacksCertificate) web ??= await TryListenAsync(config, status);
+            if (config.HasRole(NodeRoles.Api) || config.HasRole(NodeRoles.Scheduler)) alerts ??= await StartAlertsAsync(config, status);
+            if (config.HasRole(NodeRoles.Api) && !config.LacksCertificate) web ??= await TryListenAsync(config, status);
         }
         catch (Exception e)
         {
@@ -62,7 +62,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
             .AddOutageAlerts(config, outages);
         var host = builder.Build();
         var settings = host.Services.GetRequiredService<Reloadable<AlertSettings>>();
-        reloads = reloader.OfProcess.Subscribe(current => settings.Set(current.Alerts));
+        reloads = reloader.ProcessConfig.Subscribe(current => settings.Set(current.Alerts));
         await host.StartAsync();
         return host;
     }
@@ -82,7 +82,7 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         {
             app = builder.Build();
             var tokens = config.Access.Required ? new OfflineTokens(config.DataDir, TimeProvider.System) : null;
-            app.UseStandaloneApi(NodeHost.ApiSettingsOf(config), status, tokens);
+            app.UseStandaloneApi(NodeHost.CreateApiSettings(config), status, tokens);
             await app.StartAsync();
             return app;
         }

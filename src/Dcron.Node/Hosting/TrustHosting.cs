@@ -17,9 +17,9 @@ internal static class TrustHosting
             .AddSingleton<ITrustClient>(provider => provider.GetRequiredService<TrustClient>())
             .AddHostedService<TrustAgent>();
 
-    public static WebApplication UseJoinDesk(this WebApplication app, NodeConfig config)
+    public static WebApplication UseJoinEndpoints(this WebApplication app, NodeConfig config)
     {
-        if (config.TrustFiles is not TrustFolder { Signs: true } folder) return app;
+        if (config.TrustFiles is not TrustFolder { CanSign: true } folder) return app;
         // Lazy, because the actors that the service uses have not started yet.
         var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));
         app.Use((http, next) => service.Value.AnswerAsync(http, next));

@@ -35,7 +35,7 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
         var level = LevelOf(line);
         if (!this.log.IsEnabled(level)) return;
         var log = this.log.ForContext(Constants.SourceContextPropertyName, SourceOf(line));
-        if (line.LogLevel() == LogLevel.ErrorLevel && StoreOutageLog.OutageIn(line.Cause) is { } outage)
+        if (line.LogLevel() == LogLevel.ErrorLevel && StoreOutageLog.FindOutage(line.Cause) is { } outage)
         {
             if (outages.Summarize(outage, line.Timestamp) is { } summary) log.Error("{Sentence:l}", summary);
             level = LogEventLevel.Debug;

@@ -9,9 +9,9 @@ namespace Dcron.Node.Logging;
 internal sealed class JsonLines : ITextFormatter
 {
     // An actor's preformatted message, which would duplicate @m.
-    private static readonly HashSet<string> Noise = ["Sentence"];
+    private static readonly HashSet<string> OmittedProperties = ["Sentence"];
 
-    private readonly MessageTemplateTextFormatter sentence = new("{Message:lj}");
+    private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}");
     private readonly JsonValueFormatter values = new();
 
     public void Format(LogEvent logEvent, TextWriter output)
@@ -21,13 +21,13 @@ internal sealed class JsonLines : ITextFormatter
         output.Write("\",\"@l\":\"");
         output.Write(logEvent.Level.ToString().ToLowerInvariant());
         output.Write("\",\"@m\":");
-        using var sentence = new StringWriter();
-        this.sentence.Format(logEvent, sentence);
-        JsonValueFormatter.WriteQuotedJsonString(sentence.ToString(), output);
+        using var message = new StringWriter();
+        this.messageFormatter.Format(logEvent, message);
+        JsonValueFormatter.WriteQuotedJsonString(message.ToString(), output);
         if (logEvent.Exception is { } exception) WriteText("@x", exception.ToString(), output);
         foreach (var (name, value) in logEvent.Properties)
         {
-            if (Noise.Contains(name)) continue;
+            if (OmittedProperties.Contains(name)) continue;
             output.Write(',');
             JsonValueFormatter.WriteQuotedJsonString(name, output);
             output.Write(':');

@@ -9,7 +9,7 @@ internal sealed class LogLevels
 {
     public LogLevels(NodeConfig config) => Set(LevelOf(config));
 
-    public LoggingLevelSwitch Own { get; } = new();
+    public LoggingLevelSwitch Application { get; } = new();
 
     /// <summary>At least Warning, because the host and the web server add little to the node's own messages.</summary>
     public LoggingLevelSwitch Framework { get; } = new();
@@ -30,7 +30,7 @@ internal sealed class LogLevels
 
     public void Set(LogEventLevel level)
     {
-        Own.MinimumLevel = level;
+        Application.MinimumLevel = level;
         Framework.MinimumLevel = level > LogEventLevel.Warning ? level : LogEventLevel.Warning;
         Akka.MinimumLevel = level == LogEventLevel.Debug ? level : Framework.MinimumLevel;
         Remoting.MinimumLevel = level == LogEventLevel.Debug ? level : LogEventLevel.Error;

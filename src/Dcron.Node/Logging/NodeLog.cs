@@ -13,23 +13,23 @@ namespace Dcron.Node.Logging;
 /// <summary>Creates the node's log on standard output: text for a terminal or the systemd journal, otherwise JSON lines.</summary>
 internal static class NodeLog
 {
-    public const string Line = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
+    public const string TextTemplate = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     /// <param name="ring">Receives a copy of each event, for operators.</param>
     /// <param name="ofService">Whether the node is a Windows service, whose output is discarded, so that it logs to files.</param>
     /// <param name="export">Receives a copy of each event, for a telemetry collector.</param>
     public static Logger Create(NodeConfig config, LogRing ring, bool ofService, ILogEventSink? export, LogLevels levels)
     {
-        var log = WithoutOutput(config, ring, levels);
+        var log = CreateBaseConfiguration(config, ring, levels);
         if (export is not null) log.WriteTo.Sink(export);
-        if (ofService) return InFiles(log, config).CreateLogger();
+        if (ofService) return WriteToFiles(log, config).CreateLogger();
         if (config.LogFormat == "auto" && JournalLines.IsConnected(JournalLines.StandardOutput)) return log.WriteTo.Console(new JournalLines()).CreateLogger();
-        return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: Line) : log.WriteTo.Console(new JsonLines())).CreateLogger();
+        return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: TextTemplate) : log.WriteTo.Console(new JsonLines())).CreateLogger();
     }
 
-    public static LoggerConfiguration WithoutOutput(NodeConfig config, LogRing ring, LogLevels levels) =>
+    public static LoggerConfiguration CreateBaseConfiguration(NodeConfig config, LogRing ring, LogLevels levels) =>
         new LoggerConfiguration()
-            .MinimumLevel.ControlledBy(levels.Own)
+            .MinimumLevel.ControlledBy(levels.Application)
             .MinimumLevel.Override("Microsoft", levels.Framework)
             // ASP.NET's handler logs under the name of our subclass.
             .MinimumLevel.Override(typeof(OidcHandler).FullName!, levels.Framework)
@@ -41,14 +41,14 @@ internal static class NodeLog
             .Enrich.WithProperty("Node", config.Name)
             .WriteTo.Sink(ring);
 
-    public static string FolderOf(NodeConfig config) => Path.Combine(config.DataDir, "logs");
+    public static string GetLogDirectory(NodeConfig config) => Path.Combine(config.DataDir, "logs");
 
-    private static LoggerConfiguration InFiles(LoggerConfiguration log, NodeConfig config)
+    private static LoggerConfiguration WriteToFiles(LoggerConfiguration log, NodeConfig config)
     {
         PrivateFile.CreateFolder(config.DataDir);
-        ITextFormatter format = config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(Line);
+        ITextFormatter format = config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(TextTemplate);
         return log
-            .WriteTo.File(format, Path.Combine(FolderOf(config), "dcrond-.log"),
+            .WriteTo.File(format, Path.Combine(GetLogDirectory(config), "dcrond-.log"),
                 rollingInterval: RollingInterval.Day, fileSizeLimitBytes: 50 << 20, rollOnFileSizeLimit: true, retainedFileCountLimit: 31)
             // The service passes fatal errors on to the user who started it and to the event log.
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);

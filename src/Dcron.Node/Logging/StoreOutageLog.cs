@@ -16,12 +16,12 @@ internal sealed class StoreOutageLog
     private int suppressed;
 
     /// <summary>Returns the exception that indicates a store outage, or null for any other fault, which needs its stack trace.</summary>
-    public static Exception? OutageIn(Exception? fault) => fault switch
+    public static Exception? FindOutage(Exception? fault) => fault switch
     {
         null => null,
         OpenCircuitException or DbException { IsTransient: true } or EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } => fault,
-        AggregateException all => all.InnerExceptions.Select(OutageIn).FirstOrDefault(found => found is not null),
-        _ => OutageIn(fault.InnerException),
+        AggregateException all => all.InnerExceptions.Select(FindOutage).FirstOrDefault(found => found is not null),
+        _ => FindOutage(fault.InnerException),
     };
 
     /// <summary>Returns the message to log, or null if one was logged recently.</summary>

@@ -11,7 +11,7 @@ internal static class AdminTokenVerb
     public static async Task RunAsync(SetupCall call, TextWriter notes)
     {
         var config = NodeConfig.Load(call.Files, call.Options, call.Environment);
-        if (!config.Has(NodeRoles.Scheduler))
+        if (!config.HasRole(NodeRoles.Scheduler))
             throw new StartException(NodeExitCode.Configuration, $"{config.Name} does not have the scheduler role. Run this command on a scheduler node.");
         if (config is { Trust: null, Access.Required: false })
         {

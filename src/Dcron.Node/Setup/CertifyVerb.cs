@@ -11,7 +11,7 @@ namespace Dcron.Node.Setup;
 internal static class CertifyVerb
 {
     private const string AuthorityFile = "authority.pem", RootFile = "ca.pem";
-    private const int LongestName = 64;
+    private const int MaxNameLength = 64;
     private const UnixFileMode ReadByAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
 
     // The longest lifetime that all browsers accept.
@@ -46,17 +46,17 @@ internal static class CertifyVerb
 
     private static void Run(string folder, string[] nodes, string[] more, DateTimeOffset now, TextWriter output)
     {
-        Check(folder, nodes, more);
+        ValidateArguments(folder, nodes, more);
         var (authorityFile, rootFile) = (Path.Combine(folder, AuthorityFile), Path.Combine(folder, RootFile));
         // Running nodes would refuse the certificates of a new authority.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
         var authority = isNew ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)
-            : TrustException.Reading(authorityFile, CertificateAuthority.FromPem);
-        var issued = nodes.Select(node => (Node: node, File: Path.Combine(folder, FileOf(node)))).ToDictionary(n => n.File, n => Issue(n.Node, n.File));
+            : TrustException.ReadFile(authorityFile, CertificateAuthority.FromPem);
+        var issued = nodes.Select(node => (Node: node, File: Path.Combine(folder, GetFileName(node)))).ToDictionary(n => n.File, n => Issue(n.Node, n.File));
 
         PrivateFile.CreateFolder(folder);
         if (isNew) PrivateFile.Write(authorityFile, authority.ToPem());
-        WriteForContainers(folder, rootFile, Pem.Of([authority.Certificate]));
+        WriteForContainers(folder, rootFile, Pem.Export([authority.Certificate]));
         foreach (var (file, text) in issued)
         {
             WriteForContainers(folder, file, text);
@@ -68,14 +68,14 @@ internal static class CertifyVerb
         string Issue(string node, string file)
         {
             // Reuse the key, so that a revocation covers all of the node's certificates.
-            using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : CertificateAuthority.NewKey();
-            var identity = new NodeIdentity(OwnCertificates.ClusterId, node.Split('.')[0], []);
+            using var key = File.Exists(file) ? TrustException.ReadFile(file, Pem.ReadPrivateKey) : CertificateAuthority.NewKey();
+            var identity = new NodeIdentity(ExternalCertificates.ClusterId, node.Split('.')[0], []);
             using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
-            return Pem.Of(certificate, key);
+            return Pem.ExportWithKey(certificate, key);
         }
     }
 
-    private static void Check(string folder, string[] nodes, string[] more)
+    private static void ValidateArguments(string folder, string[] nodes, string[] more)
     {
         if (folder is "") throw Invalid("FOLDER is empty; specify a directory, such as certificates");
         if (Array.Find(nodes, node => !IsNode(node)) is { } name)
@@ -83,7 +83,7 @@ internal static class CertifyVerb
         if (Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address)
             throw Invalid($"'{address}' is not a valid host name or IP address for a single machine");
 
-        var files = nodes.Select(FileOf).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
+        var files = nodes.Select(GetFileName).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
         if (files.FirstOrDefault(same => same.Skip(1).Any()) is { } duplicate) throw Invalid($"{duplicate.Key} would be written twice; choose another name");
 
         static StartException Invalid(string reason) => new(NodeExitCode.Usage, $"{reason}. Nothing was written.");
@@ -93,10 +93,10 @@ internal static class CertifyVerb
     {
         var host = node is [.. var stem, '-', '*'] && !stem.Contains('.') ? stem : node;
         var isDnsName = NodeAddress.IsHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns;
-        return isDnsName && node.Split('.')[0].Length <= LongestName;
+        return isDnsName && node.Split('.')[0].Length <= MaxNameLength;
     }
 
-    private static string FileOf(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
+    private static string GetFileName(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
 
     // A container mounts the file without its directory and runs as another user. So the file is world-readable if the directory is private.
     private static void WriteForContainers(string folder, string file, string text)

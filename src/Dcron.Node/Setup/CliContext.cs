@@ -15,9 +15,9 @@ internal static class CliContext
     public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
     {
         var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
-        var endpoint = "https://" + (isHere ? NodeAddress.Of("127.0.0.1", config.Http.Port) : config.HttpsAddress);
+        var endpoint = "https://" + (isHere ? NodeAddress.Format("127.0.0.1", config.Http.Port) : config.HttpsAddress);
         var otherwise = $"To use it with dcron, set DCRON_TOKEN to the token and DCRON_ENDPOINT={endpoint}";
-        if (FolderOf(environment) is not { } folder) return otherwise;
+        if (FindConfigDirectory(environment) is not { } folder) return otherwise;
         var path = Path.Combine(folder, "dcron", "contexts.json");
         try
         {
@@ -36,7 +36,7 @@ internal static class CliContext
         }
     }
 
-    private static string? FolderOf(IDictionary environment)
+    private static string? FindConfigDirectory(IDictionary environment)
     {
         if (OperatingSystem.IsWindows()) return environment["APPDATA"] as string;
         if (environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder) return folder;

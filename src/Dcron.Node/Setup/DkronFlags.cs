@@ -18,7 +18,7 @@ internal sealed class DkronFlags(string hook, string when)
     public Option[] Options => [url, payload, headers];
 
     /// <summary>Returns the options in <c>--set</c> syntax.</summary>
-    public IEnumerable<string> SettingsOf(ParseResult parsed)
+    public IEnumerable<string> ToSettings(ParseResult parsed)
     {
         var keys = $"dcron.dkron.{hook}-";
         string[] listed = parsed.GetValue(headers) is [_, ..] all ? [$"{keys}headers=[{string.Join(", ", all.Select(HoconPath.QuoteText))}]"] : [];

@@ -26,45 +26,45 @@ internal static class InitVerb
         {
             await call.Out.WriteLineAsync($"""
                 {draft.DataDir} already belongs to node {Chains.NameOf(there.Certificate)} of the cluster {there.Cluster.Id}; nothing was changed.
-                  Start it:                 {draft.StartLine}
-                  New administrator token:  dcrond admin-token --data-dir {NodeDraft.Quoted(draft.DataDir)}
+                  Start it:                 {draft.StartCommand}
+                  New administrator token:  dcrond admin-token --data-dir {NodeDraft.QuoteIfNeeded(draft.DataDir)}
                 """);
             return;
         }
 
         var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
-        draft.Place(Dns.GetHostName());
+        draft.SetAddresses(Dns.GetHostName());
         if (!bindsElsewhere) await CheckAddressAsync(draft.Hosts[0], cancel);
         ChooseRoles(draft);
         ChooseStore(draft, store, call.Files.Length > 0);
-        var config = draft.Read();
-        if (!config.KeepsList) ChooseSeeds(draft, config);
+        var config = draft.BuildConfig();
+        if (!config.UsesMembershipTable) ChooseSeeds(draft, config);
         NodePorts.Check(config);
-        var grant = config.Etcd?.Managed is null ? null : StoreSetup.Found();
+        var grant = config.Etcd?.Managed is null ? null : StoreSetup.CreateInitialGrant();
         if (grant is not null) await StoreSetup.CheckAsync(config.Storage, grant);
-        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.ReachAsync(config.Storage, cancel);
-        Found(call, draft, config, grant);
+        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.CheckAccessAsync(config.Storage, cancel);
+        CreateCluster(call, draft, config, grant);
     }
 
-    private static void Found(SetupCall call, NodeDraft draft, NodeConfig config, string? grant)
+    private static void CreateCluster(SetupCall call, NodeDraft draft, NodeConfig config, string? grant)
     {
         var now = call.Clock.GetUtcNow();
         var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
         using var key = CertificateAuthority.NewKey();
         var identity = new NodeIdentity(RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"), config.Name, config.Roles);
-        var cluster = new ClusterTrust(identity.Cluster, 1, Pem.Of([authority.Certificate]), [NodeDraft.NodeOf(config, key)]);
+        var cluster = new ClusterTrust(identity.Cluster, 1, Pem.Export([authority.Certificate]), [NodeDraft.ToTrustedNode(config, key)]);
         using var certificate = authority.Issue(new PublicKey(key), identity, draft.Hosts, now, config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey));
-        var ofStore = draft.Commit(config, new Issued(Pem.Of([certificate]), cluster, [authority.ToPem()]), key, grant);
+        var storeMessage = draft.Commit(config, new IssuedCertificate(Pem.Export([certificate]), cluster, [authority.ToPem()]), key, grant);
         var token = AdminTokenFile.Write(draft.DataDir, authority.Fingerprint);
 
         call.Out.WriteLine($"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}.");
-        if (ofStore is not null) call.Out.WriteLine(ofStore);
+        if (storeMessage is not null) call.Out.WriteLine(storeMessage);
         if (config.Journal is { IsSqlite: true } && !call.StartsNode)
             call.Out.WriteLine(
                 "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover.");
-        else if (config.Journal is not { IsSqlite: true } && ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left)
+        else if (config.Journal is not { IsSqlite: true } && storeMessage is null && new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is { } left)
             call.Out.WriteLine(left);
-        draft.TellOfAccount(config);
+        draft.WarnAboutKeyAccess(config);
         call.Out.WriteLine($"""
 
             Administrator token (shown only once):
@@ -75,7 +75,7 @@ internal static class InitVerb
         call.Out.WriteLine($"""
 
             Next:
-              Start the node:           {draft.StartLine}
+              Start the node:           {draft.StartCommand}
               Invite the next machine:  dcron node invite
               Sign in with the token:   https://{config.HttpsAddress}
             """);
@@ -107,8 +107,8 @@ internal static class InitVerb
         store ??= hasFiles ? null : ownEtcd ? "etcd" : draft.Has("dcron.postgresql.connection-string") ? "postgresql" : null;
         if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
         else if (store is "etcd" or "postgresql")
-            draft.Take([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
-        else if (store == "sqlite" && draft.Read().Journal is not { IsSqlite: true })
+            draft.Merge([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
+        else if (store == "sqlite" && draft.BuildConfig().Journal is not { IsSqlite: true })
             throw new StartException(NodeExitCode.Configuration, "--store sqlite conflicts with the store in the settings. Remove one of the two.");
     }
 
@@ -118,7 +118,7 @@ internal static class InitVerb
             + $"If that address is forwarded to this machine (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
         try
         {
-            if (!(await Dns.GetHostAddressesAsync(host, cancel)).Any(NodeDraft.IsOfThisMachine))
+            if (!(await Dns.GetHostAddressesAsync(host, cancel)).Any(NodeDraft.IsLocalAddress))
                 throw new StartException(NodeExitCode.Port, $"{host} is not an address of this machine. {remedy}");
         }
         catch (SocketException e)

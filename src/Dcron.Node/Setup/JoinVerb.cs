@@ -17,38 +17,38 @@ internal static class JoinVerb
 {
     private const string KeyFile = "join.key";
 
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan ClocksWithin = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxClockSkew = TimeSpan.FromMinutes(5);
 
     public static async Task RunAsync(SetupCall call, string address, string text, bool replace, CancellationToken cancel)
     {
-        var (token, fingerprint) = InvitationIn(text);
+        var (token, fingerprint) = ParseInvitation(text);
         var draft = new NodeDraft(call);
         if (draft.FindNode() is { } there)
         {
-            TellOf(there, draft, fingerprint, call.Out);
+            ReportExistingNode(there, draft, fingerprint, call.Out);
             return;
         }
 
         // Ignore the validity dates, so that a wrong clock is reported as clock skew.
         using var signer = new SignerClient(
-            AddressIn(address), shown => Chains.Problem(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), Patience);
+            ParseAddress(address), shown => Chains.ValidateByFingerprint(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), RequestTimeout);
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
-        using var key = File.Exists(keyFile) ? TrustException.Reading(keyFile, Pem.Key) : CertificateAuthority.NewKey();
-        var offer = await signer.PostAsync<Offer>(JoinProtocol.Offer, new OfferRequest(token, NodeKeys.Of(key)), cancel);
+        using var key = File.Exists(keyFile) ? TrustException.ReadFile(keyFile, Pem.ReadPrivateKey) : CertificateAuthority.NewKey();
+        var offer = await signer.PostAsync<Offer>(JoinProtocol.OfferPath, new OfferRequest(token, NodeKeys.ExportPublicKey(key)), cancel);
         CheckClock(call.Clock.GetUtcNow(), offer.Clock);
-        draft.Place(signer.LocalAddress!.ToString());
+        draft.SetAddresses(signer.LocalAddress!.ToString());
         var config = await PrepareAsync(draft, offer);
 
-        using var callBack = new CallBack(new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort));
-        var request = new JoinRequest(token, NodeDraft.NodeOf(config, key), draft.Hosts, replace, callBack.Nonce, NodeKeys.Sign(key, token));
-        var answer = await KeepingAsync(key, keyFile, () => signer.PostAsync<JoinAnswer>(JoinProtocol.Join, request, cancel));
-        draft.Take(HoconFile.Read(answer.Settings, $"the settings of {address}"));
-        config = draft.Read();
+        using var callBack = new ReachabilityCheck(new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort));
+        var request = new JoinRequest(token, NodeDraft.ToTrustedNode(config, key), draft.Hosts, replace, callBack.Nonce, NodeKeys.Sign(key, token));
+        var answer = await SaveKeyAndRequestAsync(key, keyFile, () => signer.PostAsync<JoinAnswer>(JoinProtocol.JoinPath, request, cancel));
+        draft.Merge(HoconFile.Read(answer.Settings, $"the settings of {address}"));
+        config = draft.BuildConfig();
         if (answer.StoreGrant is { } grant) await StoreSetup.CheckAsync(config.Storage, grant);
-        var ofStore = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
+        var storeMessage = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
         File.Delete(keyFile);
-        TellJoined(call.Out, draft, config, answer.Issued.Cluster, ofStore);
+        ReportJoined(call.Out, draft, config, answer.Issued.Cluster, storeMessage);
     }
 
     private static async Task<NodeConfig> PrepareAsync(NodeDraft draft, Offer offer)
@@ -65,7 +65,7 @@ internal static class JoinVerb
         if (draft.Has("dcron.cluster.alone")) draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
         if (runsEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
-        var config = draft.Read();
+        var config = draft.BuildConfig();
         NodePorts.Check(config);
         // The real grant is secret, and comes with the certificate.
         if (runsEtcd) await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
@@ -73,7 +73,7 @@ internal static class JoinVerb
     }
 
     // Saves the key first, so that a lost response can be requested again. A refusal leaves no new files behind.
-    private static async Task<JoinAnswer> KeepingAsync(ECDsa key, string file, Func<Task<JoinAnswer>> ask)
+    private static async Task<JoinAnswer> SaveKeyAndRequestAsync(ECDsa key, string file, Func<Task<JoinAnswer>> ask)
     {
         var folder = Path.GetDirectoryName(file)!;
         var (hadFolder, hadKey) = (Directory.Exists(folder), File.Exists(file));
@@ -95,7 +95,7 @@ internal static class JoinVerb
         }
     }
 
-    private static (string Token, string Fingerprint) InvitationIn(string text)
+    private static (string Token, string Fingerprint) ParseInvitation(string text)
     {
         if (!Token.TryParse(text, out var token, out var problem)) throw new StartException(NodeExitCode.Usage, problem);
         return token is { Kind: Token.Join, Fingerprint: { } fingerprint }
@@ -104,7 +104,7 @@ internal static class JoinVerb
                 "This token is not an invitation: invitations start with dcron_join_. Create one with 'dcron node invite'.");
     }
 
-    private static string AddressIn(string text)
+    private static string ParseAddress(string text)
     {
         var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd('/');
         return NodeAddress.Parse(bare) is not null ? bare : throw new StartException(
@@ -114,17 +114,17 @@ internal static class JoinVerb
     private static void CheckClock(DateTimeOffset own, DateTimeOffset theirs)
     {
         var apart = (own - theirs).Duration();
-        if (apart <= ClocksWithin) return;
+        if (apart <= MaxClockSkew) return;
         var much = $"{DurationText.Format(TimeSpan.FromMinutes(Math.Round(apart.TotalMinutes)))} {(own > theirs ? "ahead of" : "behind")}";
         throw new StartException(NodeExitCode.Refused, $"This machine's clock is {much} the cluster's: {own:u} here, {theirs:u} there. "
             + "Jobs would start at the wrong time. Correct the clock that is off, preferably with NTP, and join again: the invitation is still valid.");
     }
 
-    private static void TellOf(NodeCredentials there, NodeDraft draft, string fingerprint, TextWriter output)
+    private static void ReportExistingNode(NodeCredentials there, NodeDraft draft, string fingerprint, TextWriter output)
     {
         var name = Chains.NameOf(there.Certificate);
-        if (there.RevokedAt(there.Certificate) is { } at) throw new StartException(NodeExitCode.Refused, TrustFolder.Revoked(name, at) + ".");
-        if (Chains.Problem(there.Certificate, fingerprint, [], now: null) is not null)
+        if (there.RevokedAt(there.Certificate) is { } at) throw new StartException(NodeExitCode.Refused, TrustFolder.FormatRevokedMessage(name, at) + ".");
+        if (Chains.ValidateByFingerprint(there.Certificate, fingerprint, [], now: null) is not null)
         {
             throw new StartException(NodeExitCode.Refused,
                 $"{draft.DataDir} belongs to node {name} of another cluster ({there.Cluster.Id}); nothing was changed. "
@@ -132,18 +132,18 @@ internal static class JoinVerb
         }
 
         output.WriteLine($"{draft.DataDir} already belongs to node {name} of this cluster; nothing was changed.");
-        output.WriteLine($"  Start it:  {draft.StartLine}");
+        output.WriteLine($"  Start it:  {draft.StartCommand}");
         output.WriteLine("If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid.");
     }
 
-    private static void TellJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? ofStore)
+    private static void ReportJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? storeMessage)
     {
         output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {config.RemotingAddress}.");
         output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
-        if (ofStore is not null) output.WriteLine(ofStore);
-        else if (new SqliteFolder(draft.DataDir).LeftBehind is not null)
+        if (storeMessage is not null) output.WriteLine(storeMessage);
+        else if (new SqliteFolder(draft.DataDir).UnmigratedJournalWarning is not null)
             output.WriteLine("The jobs in that directory's journal.db are not part of the cluster: the file is kept, but they no longer run.");
-        draft.TellOfAccount(config);
-        output.WriteLine($"\nNext:\n  Start the node:  {draft.StartLine}");
+        draft.WarnAboutKeyAccess(config);
+        output.WriteLine($"\nNext:\n  Start the node:  {draft.StartCommand}");
     }
 }

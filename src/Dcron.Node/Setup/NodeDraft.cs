@@ -31,7 +31,7 @@ internal sealed class NodeDraft
     private const string OrphansKey = "dcron.executor.orphans";
 
     // New nodes override the defaults of these keys, so keep a file's value even if it equals the default.
-    private static readonly string[] ChosenForNewNodes = [OrphansKey, InheritedVariables.Key];
+    private static readonly string[] KeysOverriddenForNewNodes = [OrphansKey, InheritedVariables.Key];
 
     private readonly SetupCall call;
     private readonly Settings settings = new();
@@ -42,9 +42,9 @@ internal sealed class NodeDraft
     {
         this.call = call;
         var ofFiles = new Settings(ConfigLayers.Load(call.Files));
-        overlays = NodeConfig.OverlaysOf(call.Options, call.Environment);
-        Take(ConfigLayers.BeyondDefaults(ofFiles).Where(setting => setting.Path != InsecureKey)
-            .Concat(ofFiles.All.Where(setting => ChosenForNewNodes.Contains(setting.Path))));
+        overlays = NodeConfig.ReadOverlays(call.Options, call.Environment);
+        Merge(ConfigLayers.GetNonDefault(ofFiles).Where(setting => setting.Path != InsecureKey)
+            .Concat(ofFiles.All.Where(setting => KeysOverriddenForNewNodes.Contains(setting.Path))));
         DataDir = ConfigLayers.DataDirOf(settings.All);
     }
 
@@ -57,11 +57,11 @@ internal sealed class NodeDraft
     public ImmutableArray<string>? Roles => settings.Find(TrustSettings.RolesKey)?.List;
 
     /// <summary>The command that starts the node, for display.</summary>
-    public string StartLine => DataDir == ServiceUnit.DataDir ? "systemctl start dcrond" : $"dcrond --config {Quoted(NodeFile.In(DataDir))}";
+    public string StartCommand => DataDir == ServiceUnit.DataDir ? "systemctl start dcrond" : $"dcrond --config {QuoteIfNeeded(NodeFile.GetPath(DataDir))}";
 
-    public static string Quoted(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
+    public static string QuoteIfNeeded(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
 
-    public static bool IsOfThisMachine(IPAddress address)
+    public static bool IsLocalAddress(IPAddress address)
     {
         try
         {
@@ -78,11 +78,11 @@ internal sealed class NodeDraft
     /// <summary>Returns the credentials of the node in the data directory, or null if none is set up.</summary>
     public NodeCredentials? FindNode()
     {
-        if (NodeFile.IsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
+        if (NodeFile.ExistsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
         if (TrustSettings.IsOn(settings))
             throw new StartException(NodeExitCode.Configuration,
                 "These settings belong to a node that already has a certificate (dcron.trust). Start it without running init or join.");
-        var file = NodeFile.In(DataDir);
+        var file = NodeFile.GetPath(DataDir);
         return !File.Exists(file) || call.Files.Select(Path.GetFullPath).Contains(file) ? null : throw new StartException(
             NodeExitCode.Configuration,
                 $"{file} exists but was not written by init or join. Pass it with --config to keep its settings, or move it elsewhere.");
@@ -95,13 +95,13 @@ internal sealed class NodeDraft
     public void Set(string key, IEnumerable<string> list) => settings.Set(new Setting(key, null, [.. list], Origin));
 
     /// <summary>Adds settings that override the files but not the environment or the options.</summary>
-    public void Take(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
+    public void Merge(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
 
     /// <summary>Sets the bind addresses and the advertised address.</summary>
-    /// <param name="otherwise">The address to use if neither the arguments nor the settings specify one.</param>
-    public void Place(string otherwise)
+    /// <param name="fallbackHost">The address to use if neither the arguments nor the settings specify one.</param>
+    public void SetAddresses(string fallbackHost)
     {
-        string[] named = call.Addresses.Length > 0 ? call.Addresses : [NodeAddress.HostOf(settings) is var set && NodeAddress.IsHost(set) ? set : otherwise];
+        string[] named = call.Addresses.Length > 0 ? call.Addresses : [NodeAddress.GetAdvertisedHost(settings) is var set && NodeAddress.IsHost(set) ? set : fallbackHost];
         Hosts = [.. named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []).Select(host => host.Trim('[', ']').ToLowerInvariant()).Distinct()];
         if (Hosts.FirstOrDefault(host => !NodeAddress.IsHost(host)) is { } wrong)
         {
@@ -112,33 +112,33 @@ internal sealed class NodeDraft
         var address = Hosts[0] == "localhost" ? IPAddress.Loopback : IPAddress.TryParse(Hosts[0], out var parsed) ? parsed : null;
         var all = address?.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
         // A host name may resolve to loopback locally and to a network address elsewhere, so bind all interfaces for it.
-        if (!Has(NodeAddress.BoundKey)) Set(NodeAddress.BoundKey, (address is not null && IsOfThisMachine(address) ? address : all).ToString());
+        if (!Has(NodeAddress.BoundKey)) Set(NodeAddress.BoundKey, (address is not null && IsLocalAddress(address) ? address : all).ToString());
         if (!Has("dcron.http.host")) Set("dcron.http.host", (address is not null && IPAddress.IsLoopback(address) ? address : all).ToString());
-        if (NodeAddress.HostOf(settings) != Hosts[0]) Set(NodeAddress.PublicKey, Hosts[0]);
+        if (NodeAddress.GetAdvertisedHost(settings) != Hosts[0]) Set(NodeAddress.PublicKey, Hosts[0]);
         if (Hosts.Length > 1) Set(TrustSettings.AddressesKey, Hosts.Skip(1));
     }
 
     /// <summary>Builds the node's configuration, without its certificate and seeds.</summary>
     /// <exception cref="ConfigException">The settings are invalid.</exception>
-    public NodeConfig Read()
+    public NodeConfig BuildConfig()
     {
-        var config = NodeConfig.Of([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
+        var config = NodeConfig.FromSettings([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
         return config.RemotingPort != 0 && !config.HttpsAddress.EndsWith(":0", StringComparison.Ordinal) ? config : throw new StartException(
             NodeExitCode.Configuration, $"Other nodes need fixed ports to reach this one: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0.");
     }
 
-    public static TrustedNode NodeOf(NodeConfig config, ECDsa key) =>
-        new(config.Name, NodeKeys.Of(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
+    public static TrustedNode ToTrustedNode(NodeConfig config, ECDsa key) =>
+        new(config.Name, NodeKeys.ExportPublicKey(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
 
     /// <summary>Writes all files, with node.conf last. Files from an interrupted attempt have no effect, and the next attempt moves them aside.</summary>
     /// <returns>A message about the store, or null if there is none.</returns>
-    public string? Commit(NodeConfig config, Issued issued, ECDsa key, string? storeGrant)
+    public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {
-        var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.In(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
+        var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.GetPath(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         if (!Has(InheritedVariables.Key) && !HasRunBefore()) Set(InheritedVariables.Key, InheritedVariables.Minimal);
         if (!Has(CrontabKeys.FlavorKey) && !HasRunBefore() && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);
-        if (!Has(OrphansKey) && config.Has(NodeRoles.Executor) && !OperatingSystem.IsWindows()) Set(OrphansKey, "adopt");
+        if (!Has(OrphansKey) && config.HasRole(NodeRoles.Executor) && !OperatingSystem.IsWindows()) Set(OrphansKey, "adopt");
         PrivateFile.CreateFolder(DataDir);
         if (Directory.Exists(folder))
         {
@@ -148,9 +148,9 @@ internal sealed class NodeDraft
 
         if (File.Exists(file)) File.Copy(file, file + aside);
         TrustFolder.Write(folder, issued, key);
-        var said = storeGrant is null ? null : StoreSetup.Write(config.Storage, storeGrant);
+        var storeMessage = storeGrant is null ? null : StoreSetup.Write(config.Storage, storeGrant);
         WriteSettings(config, issued.Cluster.Id);
-        return said;
+        return storeMessage;
     }
 
     /// <summary>Writes node.conf only, for a node whose certificate is in place.</summary>
@@ -168,9 +168,9 @@ internal sealed class NodeDraft
         Directory.Exists(DataDir) && (Directory.EnumerateFiles(DataDir, "*.starts").Any() || File.Exists(Path.Combine(DataDir, "journal.db")));
 
     /// <summary>Warns if jobs that run as the current user could read the cluster's keys.</summary>
-    public void TellOfAccount(NodeConfig config)
+    public void WarnAboutKeyAccess(NodeConfig config)
     {
-        if (!config.Has(NodeRoles.Scheduler) || !config.Has(NodeRoles.Executor) || Has("dcron.executor.allow.users")) return;
+        if (!config.HasRole(NodeRoles.Scheduler) || !config.HasRole(NodeRoles.Executor) || Has("dcron.executor.allow.users")) return;
         call.Out.WriteLine($"Jobs that run here as {Environment.UserName} can read the cluster's keys; use dcron.executor.allow.users to forbid such jobs.");
     }
 }

@@ -18,7 +18,7 @@ internal static class NodeFileRestore
     public static async Task RunAsync(SetupCall call, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
-        var (trust, hasFile) = (TrustFiles.FolderIn(draft.DataDir), File.Exists(NodeFile.In(draft.DataDir)));
+        var (trust, hasFile) = (TrustFiles.FolderIn(draft.DataDir), File.Exists(NodeFile.GetPath(draft.DataDir)));
         if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey))) return;
         if (!Directory.Exists(trust))
         {
@@ -27,23 +27,23 @@ internal static class NodeFileRestore
         }
 
         var own = TrustFolder.Read(trust);
-        if (own.Cluster.WithKey(NodeKeys.Of(own.Certificate)) is not { RevokedAt: null } node || !node.Roles.Contains(NodeRoles.Scheduler))
+        if (own.Cluster.FindByKey(NodeKeys.ExportPublicKey(own.Certificate)) is not { RevokedAt: null } node || !node.Roles.Contains(NodeRoles.Scheduler))
             throw new StartException(NodeExitCode.Configuration, $"{trust} does not belong to a current scheduler node. Use the backup of another node.");
         var previous = NodeAddress.Parse(node.Remoting)!;
-        if (hasFile) draft.Take(WithoutAddress(ConfigLayers.Load([NodeFile.In(draft.DataDir)])));
-        else draft.Take(DerivedFrom(node).Where(setting => !draft.Has(setting.Path)).ToList());
+        if (hasFile) draft.Merge(WithoutAddress(ConfigLayers.Load([NodeFile.GetPath(draft.DataDir)])));
+        else draft.Merge(DeriveSettings(node).Where(setting => !draft.Has(setting.Path)).ToList());
 
         var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
-        draft.Place(previous.Host);
+        draft.SetAddresses(previous.Host);
         if (!bindsElsewhere) await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
-        var config = draft.Read();
+        var config = draft.BuildConfig();
         // Throws before anything is written if the node does not use the managed etcd.
-        ManagedEtcdSettings.Of(config.Storage);
-        if (hasFile) File.Copy(NodeFile.In(draft.DataDir), $"{NodeFile.In(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
+        ManagedEtcdSettings.From(config.Storage);
+        if (hasFile) File.Copy(NodeFile.GetPath(draft.DataDir), $"{NodeFile.GetPath(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         draft.WriteSettings(config, own.Cluster.Id);
         await call.Out.WriteLineAsync(hasFile
-            ? $"Changed the address in {NodeFile.In(draft.DataDir)} to {draft.Hosts[0]}."
-            : $"Rebuilt {NodeFile.In(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts.");
+            ? $"Changed the address in {NodeFile.GetPath(draft.DataDir)} to {draft.Hosts[0]}."
+            : $"Rebuilt {NodeFile.GetPath(draft.DataDir)} from {trust}. Add any other settings that {node.Name} had, such as tags, limits and alerts.");
     }
 
     private static IEnumerable<Setting> WithoutAddress(List<Setting> saved)
@@ -54,7 +54,7 @@ internal static class NodeFileRestore
             && !(setting.Path == HttpHostKey && setting.Text == bound));
     }
 
-    private static IEnumerable<Setting> DerivedFrom(TrustedNode node)
+    private static IEnumerable<Setting> DeriveSettings(TrustedNode node)
     {
         const string origin = "the node's certificate";
         yield return new Setting(TrustSettings.NameKey, node.Name, null, origin);

@@ -28,7 +28,7 @@ internal sealed class NodeOptions
     /// <summary>Converts an option's value to <c>--set</c> syntax.</summary>
     public static string[] AsSetting(string key, string? value) => value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
 
-    public string[] FilesOf(ParseResult parsed) => parsed.GetValue(Config) ?? [];
+    public string[] GetConfigFiles(ParseResult parsed) => parsed.GetValue(Config) ?? [];
 
-    public string[] SettingsOf(ParseResult parsed) => [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
+    public string[] GetSettings(ParseResult parsed) => [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
 }

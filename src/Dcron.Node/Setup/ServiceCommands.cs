@@ -26,15 +26,15 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 
     public Command Create() => new("service", "Run the node as a systemd or Windows service")
     {
-        Verb("install", "Install a service that starts dcrond at boot. On Linux, also set up and start its node",
+        CreateSubcommand("install", "Install a service that starts dcrond at boot. On Linux, also set up and start its node",
             options.DataDir, options.Config, options.Set, replaceCron, yes),
-        Verb("start", "Windows: start the service and wait until its ports and store are open"),
-        Verb("stop", "Windows: stop the service and wait until the node has drained"),
-        Verb("status", "Windows: show whether the service is running; exit code 69 if not"),
-        Verb("uninstall", "Stop and remove the service, and restore a replaced cron; the data is kept", yes),
+        CreateSubcommand("start", "Windows: start the service and wait until its ports and store are open"),
+        CreateSubcommand("stop", "Windows: stop the service and wait until the node has drained"),
+        CreateSubcommand("status", "Windows: show whether the service is running; exit code 69 if not"),
+        CreateSubcommand("uninstall", "Stop and remove the service, and restore a replaced cron; the data is kept", yes),
     };
 
-    private Command Verb(string verb, string description, params Option[] more)
+    private Command CreateSubcommand(string verb, string description, params Option[] more)
     {
         var command = new Command(verb, description) { name };
         foreach (var option in more) command.Add(option);
@@ -82,14 +82,14 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private ServiceChange? PlanSetup(ParseResult parsed, SystemdMachine machine)
     {
         const string dataDir = ServiceUnit.DataDir, shared = "/etc/dcron/node.conf";
-        if (NodeFile.IsIn(dataDir))
+        if (NodeFile.ExistsIn(dataDir))
         {
-            return options.FilesOf(parsed) is [] && (parsed.GetValue(options.Set) is null or []) ? null : throw new StartException(
-                NodeExitCode.Usage, $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.In(dataDir)}.");
+            return options.GetConfigFiles(parsed) is [] && (parsed.GetValue(options.Set) is null or []) ? null : throw new StartException(
+                NodeExitCode.Usage, $"A node is already set up, so --config and --set would have no effect. Put the settings into {NodeFile.GetPath(dataDir)}.");
         }
 
-        string[] files = [.. File.Exists(shared) ? [shared] : Array.Empty<string>(), .. options.FilesOf(parsed)];
-        string[] settings = [.. options.SettingsOf(parsed), .. NodeOptions.AsSetting(ConfigLayers.DataDirKey, dataDir)];
+        string[] files = [.. File.Exists(shared) ? [shared] : Array.Empty<string>(), .. options.GetConfigFiles(parsed)];
+        string[] settings = [.. options.GetSettings(parsed), .. NodeOptions.AsSetting(ConfigLayers.DataDirKey, dataDir)];
         var call = new SetupCall(files, settings, ["127.0.0.1"], machine.RootEnvironment, parsed.InvocationConfiguration.Output, clock) { StartsNode = true };
         return new ServiceChange(
             $"Set up a node in {dataDir} that listens on localhost and requires a token, and give root's dcron that token",
@@ -100,13 +100,13 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private async Task<string> RunOnWindowsAsync(string verb, ParseResult parsed, CancellationToken cancel)
     {
         if (parsed.GetValue(replaceCron)) throw new StartException(NodeExitCode.Usage, "--replace-cron needs Linux. Use 'dcron crontab import' instead.");
-        var called = parsed.GetRequiredValue(name);
-        if (called.Length is 0 or > 80 || !called.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            throw new StartException(NodeExitCode.Usage, $"'{called}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'.");
-        using var service = new ServiceControl(called, clock);
+        var serviceName = parsed.GetRequiredValue(name);
+        if (serviceName.Length is 0 or > 80 || !serviceName.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+            throw new StartException(NodeExitCode.Usage, $"'{serviceName}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'.");
+        using var service = new ServiceControl(serviceName, clock);
         return verb switch
         {
-            "install" => await InstallAsync(service, called, options.FilesOf(parsed), options.SettingsOf(parsed)),
+            "install" => await InstallAsync(service, serviceName, options.GetConfigFiles(parsed), options.GetSettings(parsed)),
             "start" => await service.StartAsync(cancel),
             "stop" => await service.StopAsync(cancel),
             "uninstall" => await service.UninstallAsync(cancel),
@@ -115,12 +115,12 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     }
 
     [SupportedOSPlatform("windows")]
-    private static async Task<string> InstallAsync(ServiceControl service, string called, string[] files, string[] settings)
+    private static async Task<string> InstallAsync(ServiceControl service, string serviceName, string[] files, string[] settings)
     {
         // A service has the variables of the machine, not those of this terminal.
         var environment = Environment.GetEnvironmentVariables(EnvironmentVariableTarget.Machine);
         var config = NodeConfig.Load(files, settings, environment);
-        if (files is [] && !NodeFile.IsIn(config.DataDir))
+        if (files is [] && !NodeFile.ExistsIn(config.DataDir))
         {
             throw new StartException(NodeExitCode.Configuration, $"No node is set up in {config.DataDir}. Run 'dcrond init' or 'dcrond join' first. "
                 + "For an unauthenticated node, which lets every user of this machine run commands as SYSTEM, pass --config single.conf.");
@@ -129,9 +129,9 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         string[] arguments = [.. files.SelectMany(file => new[] { "--config", file }), .. settings.SelectMany(setting => new[] { "--set", setting })];
         await service.InstallAsync([NodeService.FolderOption, Environment.CurrentDirectory, .. arguments]);
         return $"""
-            The service {called} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
-              Log:           {NodeLog.FolderOf(config)}
-              Start it now:  dcrond service start{(called == Supervision.DefaultName ? "" : $" --service-name {called}")}
+            The service {serviceName} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
+              Log:           {NodeLog.GetLogDirectory(config)}
+              Start it now:  dcrond service start{(serviceName == Supervision.DefaultName ? "" : $" --service-name {serviceName}")}
             """;
     }
 

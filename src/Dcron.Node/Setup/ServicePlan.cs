@@ -1,9 +1,9 @@
 namespace Dcron.Node.Setup;
 
 /// <summary>One step of installing or removing a service. It is safe to repeat.</summary>
-internal sealed record ServiceChange(string Description, Func<CancellationToken, Task> MakeAsync)
+internal sealed record ServiceChange(string Description, Func<CancellationToken, Task> ApplyAsync)
 {
-    public static ServiceChange Of(string description, Action make) => new(description, _ =>
+    public static ServiceChange FromAction(string description, Action make) => new(description, _ =>
     {
         make();
         return Task.CompletedTask;
@@ -29,7 +29,7 @@ internal sealed record ServicePlan(IReadOnlyList<ServiceChange> Changes, string 
         {
             try
             {
-                await change.MakeAsync(cancel);
+                await change.ApplyAsync(cancel);
             }
             catch (Exception e) when (e is IOException or UnauthorizedAccessException)
             {

@@ -20,7 +20,7 @@ internal sealed record ServiceUnit(bool ReplacesCron, string[] Masked, string[] 
     }
 
     /// <param name="shipped">The lines of the archive's unit file.</param>
-    public IEnumerable<string> Lines(IEnumerable<string> shipped, SystemCron cron)
+    public IEnumerable<string> Render(IEnumerable<string> shipped, SystemCron cron)
     {
         yield return "# Written by 'dcrond service install', which overwrites it. To change it, run 'systemctl edit dcrond'.";
         // Like cron, the node then does not wait for the network: an @reboot line may be what brings it up.

@@ -26,7 +26,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         {
             addresses, name, store,
         };
-        return Acting(command, (call, parsed, cancel) => InitVerb.RunAsync(call, parsed.GetValue(store), cancel));
+        return WithAction(command, (call, parsed, cancel) => InitVerb.RunAsync(call, parsed.GetValue(store), cancel));
     }
 
     public Command Join()
@@ -38,24 +38,24 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
         {
             address, token, addresses, name, replace,
         };
-        return Acting(command, (call, parsed, cancel) =>
+        return WithAction(command, (call, parsed, cancel) =>
             JoinVerb.RunAsync(call, parsed.GetRequiredValue(address), parsed.GetRequiredValue(token), parsed.GetValue(replace), cancel));
     }
 
-    public Command AdminToken() => Acting(
+    public Command AdminToken() => WithAction(
         new Command("admin-token", "Create an administrator token on a scheduler node, to regain access when all tokens are lost"),
         (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error));
 
-    private Command Acting(Command command, Func<SetupCall, ParseResult, CancellationToken, Task> act)
+    private Command WithAction(Command command, Func<SetupCall, ParseResult, CancellationToken, Task> act)
     {
         foreach (var option in (Option[])[options.DataDir, options.Config, options.Set]) command.Add(option);
         command.SetAction(async (parsed, cancel) =>
         {
-            string[] settings = [.. options.SettingsOf(parsed), .. NodeOptions.AsSetting(TrustSettings.NameKey, parsed.GetValue(name))];
+            string[] settings = [.. options.GetSettings(parsed), .. NodeOptions.AsSetting(TrustSettings.NameKey, parsed.GetValue(name))];
             var console = parsed.InvocationConfiguration;
             try
             {
-                var call = new SetupCall(options.FilesOf(parsed), settings, parsed.GetValue(addresses) ?? [], environment, console.Output, clock);
+                var call = new SetupCall(options.GetConfigFiles(parsed), settings, parsed.GetValue(addresses) ?? [], environment, console.Output, clock);
                 await act(call, parsed, cancel);
                 return (int)NodeExitCode.Ok;
             }

@@ -22,27 +22,27 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
 
     public Command Create() => new("store", "Migrate or repair a node's store, or maintain its managed etcd")
     {
-        Verb(new("copy", "Copy a stopped node's data from SQLite to the store in its settings"), (config, parsed, cancel) =>
+        WithAction(new("copy", "Copy a stopped node's data from SQLite to the store in its settings"), (config, parsed, cancel) =>
             new StoreCopy(config.Storage, Out(parsed)).RunAsync(cancel)),
-        Verb(new("status", "Show the members of the managed etcd cluster"), (config, parsed, cancel) =>
-            StatusAsync(ManagedEtcdSettings.Of(config.Storage), Out(parsed), cancel)),
-        Verb(
+        WithAction(new("status", "Show the members of the managed etcd cluster"), (config, parsed, cancel) =>
+            StatusAsync(ManagedEtcdSettings.From(config.Storage), Out(parsed), cancel)),
+        WithAction(
             new("recover", "Make this stopped node the only etcd member. On a new machine, first copy 'trust' and 'node.conf' into the data directory")
             {
                 snapshot, address, paused, catchUp, yes,
             },
-            (config, parsed, cancel) => new Recovery(config.Storage, Out(parsed), clock) { Options = RestoreOptionsOf(parsed) }
-                .RunAsync(parsed.GetValue(snapshot), question => Agrees(parsed, question), cancel),
+            (config, parsed, cancel) => new Recovery(config.Storage, Out(parsed), clock) { Options = GetRestoreOptions(parsed) }
+                .RunAsync(parsed.GetValue(snapshot), question => Confirm(parsed, question), cancel),
             RestoreNodeFileAsync),
-        Verb(new("mark-restored", "Record that this stopped node's store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
-        Verb(new("reset-history", "Set a stopped node's damaged SQLite history aside. Jobs are kept"), ResetHistoryAsync),
-        Verb(new("new-authority",
+        WithAction(new("mark-restored", "Record that this stopped node's store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
+        WithAction(new("reset-history", "Set a stopped node's damaged SQLite history aside. Jobs are kept"), ResetHistoryAsync),
+        WithAction(new("new-authority",
             "Replace the store's CA to lock out anyone who has its current keys, such as a revoked scheduler node") { yes }, (config, parsed, _) =>
-            NewAuthorityAsync(ManagedEtcdSettings.Of(config.Storage).Folder, parsed)),
+            ReplaceAuthorityAsync(ManagedEtcdSettings.From(config.Storage).Folder, parsed)),
     };
 
     /// <param name="prepare">Runs before the settings are loaded.</param>
-    private Command Verb(
+    private Command WithAction(
         Command command, Func<NodeConfig, ParseResult, CancellationToken, Task> act, Func<ParseResult, CancellationToken, Task>? prepare = null)
     {
         foreach (var option in (Option[])[options.DataDir, options.Config, options.Set]) command.Add(option);
@@ -51,7 +51,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
             try
             {
                 if (prepare is not null) await prepare(parsed, cancel);
-                await act(NodeConfig.Load(options.FilesOf(parsed), options.SettingsOf(parsed), environment), parsed, cancel);
+                await act(NodeConfig.Load(options.GetConfigFiles(parsed), options.GetSettings(parsed), environment), parsed, cancel);
                 return (int)NodeExitCode.Ok;
             }
             catch (Exception e) when (Explain(e) is { } failure)
@@ -74,15 +74,15 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
 
     private static TextWriter Out(ParseResult parsed) => parsed.InvocationConfiguration.Output;
 
-    private RestoreOptions RestoreOptionsOf(ParseResult parsed) => new(parsed.GetValue(catchUp), parsed.GetValue(paused));
+    private RestoreOptions GetRestoreOptions(ParseResult parsed) => new(parsed.GetValue(catchUp), parsed.GetValue(paused));
 
     private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel) =>
         parsed.GetValue(snapshot) is null && parsed.GetValue(address) is null or [] ? Task.CompletedTask : NodeFileRestore.RunAsync(
-            new SetupCall(options.FilesOf(parsed), options.SettingsOf(parsed), parsed.GetValue(address) ?? [], environment, Out(parsed), clock), cancel);
+            new SetupCall(options.GetConfigFiles(parsed), options.GetSettings(parsed), parsed.GetValue(address) ?? [], environment, Out(parsed), clock), cancel);
 
     private Task MarkRestoredAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
     {
-        var restore = RestoreOptionsOf(parsed);
+        var restore = GetRestoreOptions(parsed);
         restore.Record(config.Storage, clock.GetUtcNow());
         return Out(parsed).WriteLineAsync($"{restore.Description}\nStart {config.Name} before the other scheduler nodes.".AsMemory(), cancel);
     }
@@ -90,7 +90,7 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     private Task ResetHistoryAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel) => Out(parsed).WriteLineAsync(
         $"Moved the history to {SqliteFolder.SetHistoryAside(config.Storage, clock.GetUtcNow())}. Start the node to begin an empty one.".AsMemory(), cancel);
 
-    private bool Agrees(ParseResult parsed, string question)
+    private bool Confirm(ParseResult parsed, string question)
     {
         Out(parsed).WriteLine(question);
         if (parsed.GetValue(yes)) return true;
@@ -100,23 +100,23 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
 
     private static async Task StatusAsync(ManagedEtcdSettings settings, TextWriter output, CancellationToken cancel)
     {
-        settings.Folder.Require();
+        settings.Folder.EnsureInitialized();
         if (!File.Exists(settings.Folder.Certificate)) throw new StartException(NodeExitCode.Store, "This node has never run. Start dcrond first.");
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
-        var members = await admin.LookAsync(cancel);
-        if (members is not null) output.WriteLine(StoreReport.Of(members).Text);
+        var members = await admin.ListMembersAsync(cancel);
+        if (members is not null) output.WriteLine(StoreReport.FromMembers(members).Text);
         foreach (var m in members ?? [])
-            output.WriteLine($"  {m.Name,-20} {(m.Votes ? "voter" : "learner"),-8} {(m.Answers ? $"etcd {m.Version}" : "no answer"),-12} {m.ClientUrl}");
-        output.WriteLine($"Latest local snapshot: {EtcdMaintenance.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
-        if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).Text);
+            output.WriteLine($"  {m.Name,-20} {(m.IsVoter ? "voter" : "learner"),-8} {(m.IsHealthy ? $"etcd {m.Version}" : "no answer"),-12} {m.ClientUrl}");
+        output.WriteLine($"Latest local snapshot: {EtcdMaintenance.ListSnapshots(settings.Folder).LastOrDefault() ?? "none"}");
+        if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).Text);
     }
 
-    private async Task NewAuthorityAsync(StoreFolder folder, ParseResult parsed)
+    private async Task ReplaceAuthorityAsync(StoreFolder folder, ParseResult parsed)
     {
         using var held = folder.Lock();
-        if (!Agrees(parsed, "The other scheduler nodes will reject this one until they also have the new CA."))
+        if (!Confirm(parsed, "The other scheduler nodes will reject this one until they also have the new CA."))
             throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, type 'yes' or add --yes.");
-        await EtcdProcess.StopLeftAsync(folder);
+        await EtcdProcess.StopOrphanAsync(folder);
         StoreFolder.Write(folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
         Out(parsed).WriteLine($"Stop the other scheduler nodes, copy {folder.Authority} over theirs (it is secret), then start all nodes.");
     }

@@ -22,9 +22,9 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
 
     public string TokenFile => Path.Join(RootEnvironment["HOME"], ".config/dcron/contexts.json");
 
-    private bool HasToken => File.Exists(PathOf(TokenFile));
+    private bool HasToken => File.Exists(ResolvePath(TokenFile));
 
-    public string PathOf(string absolute) => Path.Join(root, absolute.TrimStart('/'));
+    public string ResolvePath(string absolute) => Path.Join(root, absolute.TrimStart('/'));
 
     /// <summary>Returns a unit's properties, even if the unit does not exist.</summary>
     public async Task<ILookup<string, string>> ShowAsync(string unit)
@@ -84,5 +84,5 @@ internal class SystemdMachine(TimeProvider clock, string root = "/")
     }
 
     private Task<string> ListJobsAsync(string cli, CancellationToken cancel) =>
-        RunAsync([PathOf(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);
+        RunAsync([ResolvePath(cli), "job", "list", "--output", "name", "--timeout", "5s"], cancel);
 }

@@ -11,7 +11,7 @@ internal sealed class SystemdService(SystemdMachine machine)
     private const string Name = "dcrond.service", UnitFile = "/etc/systemd/system/" + Name;
     private const string Programs = "/opt/dcron", Current = Programs + "/dcrond", Bin = "/usr/local/bin";
 
-    private const UnixFileMode Shared = (UnixFileMode)0b111_101_101;
+    private const UnixFileMode PublicMode = (UnixFileMode)0b111_101_101;
 
     private static readonly string[] CronUnits = ["cron.service", "crond.service", "cronie.service"];
 
@@ -20,26 +20,26 @@ internal sealed class SystemdService(SystemdMachine machine)
     /// <exception cref="StartException">The installation would overwrite a file, or the directory is not a Dcron archive.</exception>
     public async Task<ServicePlan> PlanInstallAsync(string archive, bool replacesCron, ServiceChange? setup)
     {
-        var installed = ServiceUnit.Read(machine.PathOf(UnitFile));
+        var installed = ServiceUnit.Read(machine.ResolvePath(UnitFile));
         if (installed is null && (await machine.ShowAsync(Name))["FragmentPath"].FirstOrDefault() is { Length: > 0 } other)
             throw Refusal($"{other} already defines the service, from a package or a manual installation. Remove that first.");
         var shipped = ReadShippedUnit(archive);
         var unit = installed ?? new ServiceUnit(ReplacesCron: false, [], []);
         if (replacesCron) unit = await WithCronUnitsAsync(unit);
-        var links = Links(unit);
-        if (links.Keys.FirstOrDefault(link => Path.Exists(machine.PathOf(link)) && !IsOwnLink(link)) is { } taken)
+        var links = GetLinks(unit);
+        if (links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsOwnLink(link)) is { } taken)
             throw Refusal($"{taken} already exists. Move it away first.");
 
         var (cron, version) = (SystemCron.Detect(machine.Root), $"{Current}-{Release.Version}");
         List<ServiceChange> changes = setup is null ? [] : [setup];
-        changes.Add(ServiceChange.Of($"Write {UnitFile}", () => File.WriteAllLines(machine.PathOf(UnitFile), unit.Lines(shipped, cron))));
-        changes.Add(ServiceChange.Of($"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}", () =>
+        changes.Add(ServiceChange.FromAction($"Write {UnitFile}", () => File.WriteAllLines(machine.ResolvePath(UnitFile), unit.Render(shipped, cron))));
+        changes.Add(ServiceChange.FromAction($"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}", () =>
         {
-            CopyOnce(archive, machine.PathOf(version));
-            foreach (var (link, target) in links) Link(link, target);
+            CopyOnce(archive, machine.ResolvePath(version));
+            foreach (var (link, target) in links) ReplaceLink(link, target);
         }));
-        if (unit.ReplacesCron && !Directory.Exists(machine.PathOf(cron.Spool)))
-            changes.Add(ServiceChange.Of($"Create {cron.Spool}", () => PrivateFile.CreateFolder(machine.PathOf(cron.Spool))));
+        if (unit.ReplacesCron && !Directory.Exists(machine.ResolvePath(cron.Spool)))
+            changes.Add(ServiceChange.FromAction($"Create {cron.Spool}", () => PrivateFile.CreateFolder(machine.ResolvePath(cron.Spool))));
 
         var work = unit.ReplacesCron ? $", which runs /etc/crontab, /etc/cron.d and {cron.Spool} as {cron.Flavor.Title} does" : "";
         changes.Add(new ServiceChange($"Enable and {(installed is null ? "start" : "restart")} {Name}{work}", async cancel =>
@@ -62,9 +62,9 @@ internal sealed class SystemdService(SystemdMachine machine)
     /// <exception cref="StartException"><c>service install</c> did not install the service.</exception>
     public ServicePlan PlanUninstall()
     {
-        var unit = ServiceUnit.Read(machine.PathOf(UnitFile))
+        var unit = ServiceUnit.Read(machine.ResolvePath(UnitFile))
             ?? throw Refusal("'dcrond service install' has installed no service here. If you installed the deb, remove it with apt.");
-        var links = Links(unit).Keys.Where(IsOwnLink).ToList();
+        var links = GetLinks(unit).Keys.Where(IsOwnLink).ToList();
         List<ServiceChange> changes =
         [
             new($"Stop and disable {Name}; jobs that outlast dcron.node.drain-timeout are killed", async cancel =>
@@ -77,7 +77,7 @@ internal sealed class SystemdService(SystemdMachine machine)
                 : new ServiceChange($"Unmask {name}, which was not running before", cancel => SystemctlAsync(cancel, ["unmask", name]))),
             new($"Delete {string.Join(", ", [UnitFile, .. links, $"{Current}-*"])}", async cancel =>
             {
-                foreach (var path in links.Append(UnitFile)) File.Delete(machine.PathOf(path));
+                foreach (var path in links.Append(UnitFile)) File.Delete(machine.ResolvePath(path));
                 await SystemctlAsync(cancel, ["daemon-reload"]);
                 DeletePrograms();
             }),
@@ -93,7 +93,7 @@ internal sealed class SystemdService(SystemdMachine machine)
 
     private static StartException Refusal(string message) => new(NodeExitCode.Configuration, message);
 
-    private static Dictionary<string, string> Links(ServiceUnit unit)
+    private static Dictionary<string, string> GetLinks(ServiceUnit unit)
     {
         var links = new Dictionary<string, string>
         {
@@ -120,26 +120,26 @@ internal sealed class SystemdService(SystemdMachine machine)
         if (Directory.Exists(target)) return;
         var partial = target + ".partial";
         if (Directory.Exists(partial)) Directory.Delete(partial, recursive: true);
-        CreateShared(Path.GetDirectoryName(target)!);
+        CreatePublicDirectory(Path.GetDirectoryName(target)!);
         Copy(new DirectoryInfo(archive), partial);
         Directory.Move(partial, target);
 
         static void Copy(DirectoryInfo from, string to)
         {
             Directory.CreateDirectory(to);
-            File.SetUnixFileMode(to, Protected(from));
-            foreach (var file in from.GetFiles()) file.CopyTo(Path.Join(to, file.Name)).UnixFileMode = Protected(file);
+            File.SetUnixFileMode(to, RestrictedMode(from));
+            foreach (var file in from.GetFiles()) file.CopyTo(Path.Join(to, file.Name)).UnixFileMode = RestrictedMode(file);
             // Skip the data directory left by a trial run in the archive's directory.
             foreach (var directory in from.GetDirectories().Where(directory => directory.Name != "data")) Copy(directory, Path.Join(to, directory.Name));
         }
 
-        static UnixFileMode Protected(FileSystemInfo entry) => entry.UnixFileMode & Shared;
+        static UnixFileMode RestrictedMode(FileSystemInfo entry) => entry.UnixFileMode & PublicMode;
     }
 
     // Sets the mode explicitly, so that root's umask has no effect.
-    private static void CreateShared(string directory)
+    private static void CreatePublicDirectory(string directory)
     {
-        if (!Directory.Exists(directory)) Directory.CreateDirectory(directory).UnixFileMode = Shared;
+        if (!Directory.Exists(directory)) Directory.CreateDirectory(directory).UnixFileMode = PublicMode;
     }
 
     private async Task<ServiceUnit> WithCronUnitsAsync(ServiceUnit unit)
@@ -157,19 +157,19 @@ internal sealed class SystemdService(SystemdMachine machine)
         return unit with { ReplacesCron = true };
     }
 
-    private bool IsOwnLink(string link) => new FileInfo(machine.PathOf(link)).LinkTarget?.StartsWith(Current, StringComparison.Ordinal) == true;
+    private bool IsOwnLink(string link) => new FileInfo(machine.ResolvePath(link)).LinkTarget?.StartsWith(Current, StringComparison.Ordinal) == true;
 
-    private void Link(string link, string target)
+    private void ReplaceLink(string link, string target)
     {
-        var path = machine.PathOf(link);
-        CreateShared(Path.GetDirectoryName(path)!);
+        var path = machine.ResolvePath(link);
+        CreatePublicDirectory(Path.GetDirectoryName(path)!);
         File.Delete(path);
         File.CreateSymbolicLink(path, target);
     }
 
     private void DeletePrograms()
     {
-        var programs = new DirectoryInfo(machine.PathOf(Programs));
+        var programs = new DirectoryInfo(machine.ResolvePath(Programs));
         if (!programs.Exists) return;
         foreach (var version in programs.GetDirectories("dcrond-*")) version.Delete(recursive: true);
         if (programs.GetFileSystemInfos() is []) programs.Delete();

@@ -27,7 +27,7 @@ internal sealed record CrontabArguments
 
     public string? User { get; private init; }
 
-    public bool Confirms { get; private init; }
+    public bool AsksBeforeRemoving { get; private init; }
 
     public bool IsDryRun { get; private init; }
 
@@ -37,7 +37,7 @@ internal sealed record CrontabArguments
         var (parsed, rest, files) = (new CrontabArguments(), new Queue<string>(args), new List<string>());
         while (rest.TryDequeue(out var word) && word != "--")
         {
-            if (word is ['-', _, ..]) parsed = parsed.With(word[1..], rest);
+            if (word is ['-', _, ..]) parsed = parsed.WithOptions(word[1..], rest);
             else files.Add(word);
         }
 
@@ -52,7 +52,7 @@ internal sealed record CrontabArguments
         };
     }
 
-    private CrontabArguments With(string letters, Queue<string> rest)
+    private CrontabArguments WithOptions(string letters, Queue<string> rest)
     {
         var parsed = this;
         for (var i = 0; i < letters.Length; i++)
@@ -61,7 +61,7 @@ internal sealed record CrontabArguments
                 return parsed with { User = i + 1 < letters.Length ? letters[(i + 1)..] : rest.Dequeue() };
             parsed = letters[i] switch
             {
-                'i' => parsed with { Confirms = true },
+                'i' => parsed with { AsksBeforeRemoving = true },
                 'n' => parsed with { IsDryRun = true },
                 'e' or 'l' or 'r' or 'h' =>
                     parsed.Operation is null ? parsed with { Operation = letters[i] } : throw UsageError("only one operation permitted"),

@@ -18,19 +18,19 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         """u8;
 
     /// <summary>Reads the process name from the kernel, because the runtime resolves the symbolic link.</summary>
-    public static bool IsCalled() => LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
+    public static bool IsInvokedAsCrontab() => LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
 
     public static async Task<int> RunAsync(string[] args)
     {
         try
         {
-            var caller = Account.FindNodesOwn() ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
+            var caller = Account.FindNodeUser() ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
             var arguments = CrontabArguments.Parse(args);
             var owner = arguments.User is not { } user ? caller : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
             // The node identifies callers by UID only, so it would change the wrong crontab for a second name with the same UID.
             if (caller.Uid != 0 && owner.Name != caller.Name) throw new CrontabException("must be privileged to use -u");
             SpoolAccess spool = caller.Uid == 0
-                ? request => Task.FromResult(FolderOf(SystemCron.Detect()).Perform(owner, request))
+                ? request => Task.FromResult(OpenSpool(SystemCron.Detect()).Perform(owner, request))
                 : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
             await new CrontabProgram(arguments, caller, owner, spool).PerformAsync();
             return 0;
@@ -42,13 +42,13 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         }
     }
 
-    private static SpoolFolder FolderOf(SystemCron cron) => new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
+    private static SpoolFolder OpenSpool(SystemCron cron) => new(TimeProvider.System, cron.Spool) { WritesHeader = cron.Flavor.HidesSpoolHeader };
 
     private Task PerformAsync() => arguments.Operation switch { 'l' => ListAsync(), 'e' => EditAsync(), 'r' => RemoveAsync(), _ => ReplaceAsync() };
 
     private async Task ListAsync()
     {
-        var file = Require(await spool(new(SpoolCode.Read)));
+        var file = GetContentOrThrow(await spool(new(SpoolCode.Read)));
         if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..]) file = CrontabContent.WithoutHeader(file);
 
         // On a terminal, these two characters could hide a job. Latin-1 preserves all other bytes.
@@ -58,15 +58,15 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
 
     private async Task RemoveAsync()
     {
-        if (arguments.Confirms)
+        if (arguments.AsksBeforeRemoving)
         {
-            Require(await spool(new(SpoolCode.Read)));
+            GetContentOrThrow(await spool(new(SpoolCode.Read)));
             var answer = Terminal.Ask($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
             while (answer is null) answer = Terminal.Ask("Please enter Y or N: ", Terminal.Error);
             if (answer == false) return;
         }
 
-        Require(await spool(new(SpoolCode.Remove)));
+        GetContentOrThrow(await spool(new(SpoolCode.Remove)));
     }
 
     private async Task ReplaceAsync()
@@ -94,7 +94,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
     {
         var current = await spool(new(SpoolCode.Read));
         if (current.Code == SpoolCode.NoCrontab) Terminal.Report($"no crontab for {owner.Name} - using an empty one");
-        var original = current.Code == SpoolCode.NoCrontab ? Template.ToArray() : CrontabContent.WithoutHeader(Require(current));
+        var original = current.Code == SpoolCode.NoCrontab ? Template.ToArray() : CrontabContent.WithoutHeader(GetContentOrThrow(current));
         var draft = new CrontabDraft(original);
         do
         {
@@ -141,7 +141,7 @@ internal sealed class CrontabProgram(CrontabArguments arguments, Account caller,
         return new(SpoolCode.Ok);
     }
 
-    private byte[] Require(SpoolMessage reply) => reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
+    private byte[] GetContentOrThrow(SpoolMessage reply) => reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
 
     private CrontabException Failure(SpoolMessage reply) => reply.Code switch
     {

@@ -42,12 +42,12 @@ internal sealed class SpoolFolder(TimeProvider clock, string folder, string rule
     private bool IsAllowed(string user)
     {
         if (user == "root") return true;
-        if (Lists("cron.allow", user) is { } allowed) return allowed;
-        return Lists("cron.deny", user) is { } denied ? !denied : AllowsAllByDefault;
+        if (IsListedIn("cron.allow", user) is { } allowed) return allowed;
+        return IsListedIn("cron.deny", user) is { } denied ? !denied : AllowsAllByDefault;
     }
 
     // Returns null if the file does not exist. An unreadable file throws, which denies all users.
-    private bool? Lists(string name, string user)
+    private bool? IsListedIn(string name, string user)
     {
         using var file = CommandCalls.OpenUnlocked(Path.Combine(rules, name));
         if (file is null) return null;

@@ -37,7 +37,7 @@ internal sealed class SpoolServer : IAsyncDisposable
     /// <returns>Null if the node does not watch cron's own spool, or if it cannot listen (which is logged).</returns>
     public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock)
     {
-        if (!OperatingSystem.IsLinux() || settings.Spool is not { } spool) return null;
+        if (!OperatingSystem.IsLinux() || settings.SpoolDirectory is not { } spool) return null;
         if (spool != CronFlavor.Debian.Spool && spool != settings.Flavor.Spool) return null;
         var folder = new SpoolFolder(clock, spool) { AllowsAllByDefault = settings.Flavor.AllowsAllByDefault, WritesHeader = settings.Flavor.HidesSpoolHeader };
         return Start(SocketPath, folder, log, clock);
@@ -115,7 +115,7 @@ internal sealed class SpoolServer : IAsyncDisposable
         {
             using var timeout = new CancellationTokenSource(Timeout, clock);
             using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
-            admitted = Admit(PeerCredentials.UserOf(socket));
+            admitted = Admit(PeerCredentials.GetUserId(socket));
             var reply = admitted is { } uid ? await AnswerAsync(stream, uid, cancel.Token) : new SpoolMessage(SpoolCode.Busy);
             await reply.WriteAsync(stream, cancel.Token);
         }
@@ -148,19 +148,19 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     private async Task<SpoolMessage> AnswerAsync(Stream stream, uint uid, CancellationToken cancel)
     {
-        if (await OffPoolAsync(() => Account.Find(uid)) is not { } caller) return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
-        var greeting = await OffPoolAsync(() => perform(caller, new(SpoolCode.Check)));
+        if (await RunOnDedicatedThreadAsync(() => Account.Find(uid)) is not { } caller) return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
+        var greeting = await RunOnDedicatedThreadAsync(() => perform(caller, new(SpoolCode.Check)));
         if (greeting.Code != SpoolCode.Ok) return greeting;
         await greeting.WriteAsync(stream, cancel);
 
         var request = await SpoolMessage.ReadAsync(stream, cancel);
-        var reply = await OffPoolAsync(() => perform(caller, request));
+        var reply = await RunOnDedicatedThreadAsync(() => perform(caller, request));
         if (reply.Code == SpoolCode.Ok && request.Code is SpoolCode.Replace or SpoolCode.Remove)
             log.Information("User {User} {Change} their crontab", caller.Name, request.Code == SpoolCode.Replace ? "replaced" : "removed");
         return reply;
     }
 
     // LDAP or a disk may hang. The caller keeps its slot meanwhile, which bounds these threads.
-    private static Task<T> OffPoolAsync<T>(Func<T> call) =>
+    private static Task<T> RunOnDedicatedThreadAsync<T>(Func<T> call) =>
         Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

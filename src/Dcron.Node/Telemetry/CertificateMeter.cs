@@ -10,7 +10,7 @@ internal sealed class CertificateMeter : IDisposable
     private readonly Meter meter = new("Dcron.Trust");
 
     public CertificateMeter(NodeTrust trust, TimeProvider clock) => meter.CreateObservableGauge(
-        "dcron.certificate.remaining", () => (Chains.EndOf(trust.Certificate) - clock.GetUtcNow()).TotalSeconds, "s",
+        "dcron.certificate.remaining", () => (Chains.ValidUntil(trust.Certificate) - clock.GetUtcNow()).TotalSeconds, "s",
         "Time until the node's certificate expires.");
 
     public void Dispose() => meter.Dispose();

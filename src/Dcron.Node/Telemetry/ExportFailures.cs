@@ -7,12 +7,12 @@ namespace Dcron.Node.Telemetry;
 /// <summary>Logs rate-limited warnings about failed exports, which the library reports only to its event source.</summary>
 internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventListener
 {
-    private const int LongestReason = 400;
+    private const int MaxReasonLength = 400;
 
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
     private readonly Lock gate = new();
-    private long? warned;
+    private long? lastWarningAt;
 
     protected override void OnEventSourceCreated(EventSource eventSource)
     {
@@ -24,13 +24,13 @@ internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventLis
         if (eventData is not { EventId: > 0, Message: { } message, Payload: { } values }) return;
         lock (gate)
         {
-            if (warned is { } last && clock.GetElapsedTime(last) < WarnEvery) return;
-            warned = clock.GetTimestamp();
+            if (lastWarningAt is { } last && clock.GetElapsedTime(last) < WarningInterval) return;
+            lastWarningAt = clock.GetTimestamp();
         }
 
         var reason = Redaction.HideInText(string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]);
         log.Warning(
             "Telemetry is being dropped unless a retry succeeds; jobs are not affected. Check the collector. {Reason:l}",
-            reason[..Math.Min(reason.Length, LongestReason)]);
+            reason[..Math.Min(reason.Length, MaxReasonLength)]);
     }
 }

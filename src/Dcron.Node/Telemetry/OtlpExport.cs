@@ -14,7 +14,7 @@ namespace Dcron.Node.Telemetry;
 /// <summary>Exports traces, metrics and logs for the lifetime of the process, even while it waits for its cluster. Each signal has its own bounded queue and library thread, so exporting never blocks the node.</summary>
 internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) : IAsyncDisposable
 {
-    private static readonly TimeSpan LastExport = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan FinalFlushTimeout = TimeSpan.FromSeconds(3);
 
     private static readonly Dictionary<string, string?> Defaults = new()
     {
@@ -30,17 +30,17 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     private ExportFailures? failures;
 
     /// <summary>The sink for the node's log.</summary>
-    public OtlpLog Lines { get; } = new();
+    public OtlpLog LogSink { get; } = new();
 
     public void Start(ILogger log)
     {
         failures = new ExportFailures(log, TimeProvider.System);
-        Lines.Loggers = Start<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
+        LogSink.Loggers = StartExporter<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
             builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true));
-        Start<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
+        StartExporter<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
             builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim)));
         // Sampling happens before a span is created, so export every span.
-        Start<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
+        StartExporter<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
             builder.WithTracing(traces => traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)));
     }
 
@@ -48,19 +48,19 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
     public async ValueTask DisposeAsync()
     {
         failures?.Dispose();
-        Lines.Loggers = null;
-        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose))).WaitAsync(LastExport, TimeProvider.System)
+        LogSink.Loggers = null;
+        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose))).WaitAsync(FinalFlushTimeout, TimeProvider.System)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     // Each signal gets its own container, because the library honors signal-specific variables only when it exports all three.
-    private T? Start<T>(string signal, OtlpTarget? target, ILogger log, Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add) where T : class
+    private T? StartExporter<T>(string signal, OtlpTarget? target, ILogger log, Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add) where T : class
     {
         if (target is null) return null;
         var services = new ServiceCollection()
             .AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(Defaults).AddInMemoryCollection(target.Variables).Build())
             .AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
-        add(services.AddOpenTelemetry().ConfigureResource(Describe), options =>
+        add(services.AddOpenTelemetry().ConfigureResource(DescribeResource), options =>
             (options.Protocol, options.Endpoint) = (target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf, target.Endpoint));
         signals.Add(services.BuildServiceProvider());
         try
@@ -77,7 +77,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         }
     }
 
-    private void Describe(ResourceBuilder resource) => resource.Clear()
+    private void DescribeResource(ResourceBuilder resource) => resource.Clear()
         .AddTelemetrySdk()
         .AddService("dcron", serviceVersion: Release.Version, serviceInstanceId: config.Name)
         .AddAttributes([new("dcron.cluster", config.Hocon.GetString("dcron.cluster.name"))])

@@ -8,7 +8,7 @@ namespace Dcron.Node.Telemetry;
 /// <summary>Forwards log events to OpenTelemetry as rendered messages with passwords masked. Properties are omitted because they would be unmasked.</summary>
 internal sealed class OtlpLog : ILogEventSink
 {
-    private readonly MessageTemplateTextFormatter sentence = new("{Message:lj}", CultureInfo.InvariantCulture);
+    private readonly MessageTemplateTextFormatter messageFormatter = new("{Message:lj}", CultureInfo.InvariantCulture);
 
     /// <summary>Null if logs are not exported.</summary>
     public ILoggerFactory? Loggers { get; set; }
@@ -17,7 +17,7 @@ internal sealed class OtlpLog : ILogEventSink
     {
         if (Loggers is not { } loggers) return;
         using var text = new StringWriter(CultureInfo.InvariantCulture);
-        sentence.Format(logEvent, text);
+        messageFormatter.Format(logEvent, text);
         KeyValuePair<string, object?>[] attributes = logEvent.Exception is not { } fault ? []
             : [new("exception.type", fault.GetType().FullName), new("exception.stacktrace", Redaction.HideInText(fault.ToString()))];
         var source = (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string ?? "dcrond";

@@ -38,14 +38,14 @@ internal sealed class ProbePort : IAsyncDisposable
     public static async Task<ProbePort> OpenAsync(NodeConfig config)
     {
         var endpoint = new IPEndPoint(IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey)), config.Hocon.GetInt(NodePorts.ProbePortKey));
-        PortCheck.Try(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
+        PortCheck.EnsureBindable(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
         var port = new ProbePort(config, endpoint);
         await port.app.StartAsync();
         return port;
     }
 
     /// <summary>Reports the readiness of this host from now on.</summary>
-    public void Follow(IHost host)
+    public void TrackHost(IHost host)
     {
         var (readiness, lifetime) = (host.Services.GetRequiredService<Readiness>(), host.Services.GetRequiredService<IHostApplicationLifetime>());
         var crontabs = host.Services.GetService<NodeCrontabs>();

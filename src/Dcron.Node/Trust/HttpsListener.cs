@@ -12,20 +12,20 @@ namespace Dcron.Node.Trust;
 /// <summary>Opens <c>dcron.http.port</c> and selects each connection's certificate: the configured files if any, otherwise the node's own.</summary>
 internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, TimeProvider clock, ILogger<HttpsListener> log)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan ClientTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FileCheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
-    private (NodeCredentials? Of, SslStreamCertificateContext? Context) ofNode;
-    private (string? Stamp, SslStreamCertificateContext? Context) ofFiles;
-    private long looked;
-    private string? complaint;
+    private (NodeCredentials? Of, SslStreamCertificateContext? Context) nodeCertificate;
+    private (string? Stamp, SslStreamCertificateContext? Context) fileCertificate;
+    private long lastCheckedAt;
+    private string? lastWarning;
 
     public static void Listen(KestrelServerOptions kestrel, NodeConfig config) => kestrel.Listen(config.Http, listen =>
     {
         if (!config.ServesHttps) return;
         // Untrusted clients can reach this port. Body sizes are limited where the bodies are read.
-        kestrel.Limits.RequestHeadersTimeout = Patience;
+        kestrel.Limits.RequestHeadersTimeout = ClientTimeout;
         kestrel.Limits.MaxRequestHeadersTotalSize = 32 * 1024;
         kestrel.Limits.MinRequestBodyDataRate = new MinDataRate(bytesPerSecond: 240, gracePeriod: TimeSpan.FromSeconds(5));
         // HTTP/1.1 only, as without TLS, so that the same limits apply.
@@ -34,13 +34,13 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
         var services = kestrel.ApplicationServices;
         var listener = new HttpsListener(config.Trust, config.HttpsFiles, TimeProvider.System, services.GetRequiredService<ILogger<HttpsListener>>());
         listener.CertificateFor(serverName: "");
-        var made = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
+        var optionsFactory = services.GetRequiredService<IOptionsFactory<SslServerAuthenticationOptions>>();
         listen.UseHttps(new TlsHandshakeCallbackOptions
         {
-            HandshakeTimeout = Patience,
+            HandshakeTimeout = ClientTimeout,
             OnConnection = connection =>
             {
-                var options = made.Create(Options.DefaultName);
+                var options = optionsFactory.Create(Options.DefaultName);
                 options.ServerCertificateContext = listener.CertificateFor(connection.ClientHelloInfo.ServerName);
                 return ValueTask.FromResult(options);
             },
@@ -49,35 +49,35 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
 
     public SslStreamCertificateContext CertificateFor(string serverName)
     {
-        lock (gate) return trust is not null && (files is null || serverName == JoinProtocol.ServerName) ? OfNode(trust.Present) : OfFiles(files!);
+        lock (gate) return trust is not null && (files is null || serverName == JoinProtocol.ServerName) ? GetNodeCertificate(trust.Current) : GetFileCertificate(files!);
     }
 
-    private SslStreamCertificateContext OfNode(NodeCredentials own)
+    private SslStreamCertificateContext GetNodeCertificate(NodeCredentials own)
     {
-        if (!ReferenceEquals(ofNode.Of, own)) ofNode = (own, SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates], offline: true));
-        return ofNode.Context!;
+        if (!ReferenceEquals(nodeCertificate.Of, own)) nodeCertificate = (own, SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates], offline: true));
+        return nodeCertificate.Context!;
     }
 
-    private SslStreamCertificateContext OfFiles(CertificateFiles named)
+    private SslStreamCertificateContext GetFileCertificate(CertificateFiles named)
     {
-        if (ofFiles.Context is { } recent && clock.GetElapsedTime(looked) < LookEvery) return recent;
-        looked = clock.GetTimestamp();
+        if (fileCertificate.Context is { } recent && clock.GetElapsedTime(lastCheckedAt) < FileCheckInterval) return recent;
+        lastCheckedAt = clock.GetTimestamp();
         try
         {
-            if (named.Stamp() is var stamp && stamp != ofFiles.Stamp)
+            if (named.ReadChangeStamp() is var stamp && stamp != fileCertificate.Stamp)
             {
                 var (certificate, between) = named.Read();
-                (ofFiles, complaint) = ((stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true)), null);
-                log.LogInformation("HTTPS is using the certificate in {File}, valid until {End:u}", named.Certificate, Chains.EndOf(certificate));
+                (fileCertificate, lastWarning) = ((stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true)), null);
+                log.LogInformation("HTTPS is using the certificate in {File}, valid until {End:u}", named.Certificate, Chains.ValidUntil(certificate));
             }
         }
-        catch (TrustException e) when (ofFiles.Context is not null)
+        catch (TrustException e) when (fileCertificate.Context is not null)
         {
             // A renewal writes the certificate and key separately, so they can briefly mismatch.
-            if (complaint != e.Message) log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
-            complaint = e.Message;
+            if (lastWarning != e.Message) log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
+            lastWarning = e.Message;
         }
 
-        return ofFiles.Context!;
+        return fileCertificate.Context!;
     }
 }

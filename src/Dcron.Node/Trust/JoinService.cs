@@ -21,40 +21,40 @@ namespace Dcron.Node.Trust;
 
 /// <summary>Serves <see cref="JoinProtocol"/> on a node with the scheduler and API roles. Callers authenticate with an invitation or a key.</summary>
 internal sealed class JoinService(
-    Reloadable<NodeConfig> current, TrustFolder folder, ITrustClient keeper, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
+    Reloadable<NodeConfig> current, TrustFolder folder, ITrustClient trustClient, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
 {
-    private const int LargestBody = 16 * 1024;
-    private const int MostHosts = 32;
+    private const int MaxBodyBytes = 16 * 1024;
+    private const int MaxHosts = 32;
 
-    private static readonly TimeSpan BodyWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BodyTimeout = TimeSpan.FromSeconds(10);
 
     // A new scheduler node must get the current limits, including any reloaded since startup.
     private NodeConfig Config => current.Value;
 
     public Task AnswerAsync(HttpContext http, RequestDelegate next) => (http.Request.Method, http.Request.Path.Value) switch
     {
-        ("POST", JoinProtocol.Offer) => AnswerAsync<OfferRequest, Offer>(http, request => OfferAsync(http, request)),
-        ("POST", JoinProtocol.Join) => AnswerAsync<JoinRequest, JoinAnswer>(http, request => JoinAsync(http, request)),
-        ("POST", JoinProtocol.Renew) => AnswerAsync<RenewRequest, Issued>(http, request => Task.FromResult(Renew(request))),
+        ("POST", JoinProtocol.OfferPath) => AnswerAsync<OfferRequest, Offer>(http, request => OfferAsync(http, request)),
+        ("POST", JoinProtocol.JoinPath) => AnswerAsync<JoinRequest, JoinAnswer>(http, request => JoinAsync(http, request)),
+        ("POST", JoinProtocol.RenewPath) => AnswerAsync<RenewRequest, IssuedCertificate>(http, request => Task.FromResult(Renew(request))),
         _ => next(http),
     };
 
     private async Task AnswerAsync<TRequest, TAnswer>(HttpContext http, Func<TRequest, Task<TAnswer>> answer)
     {
-        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = LargestBody;
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBodyBytes;
         try
         {
-            using var patience = new CancellationTokenSource(BodyWithin, clock);
-            var request = await JsonSerializer.DeserializeAsync<TRequest>(http.Request.Body, JoinProtocol.Json, patience.Token) ?? throw new JsonException();
+            using var timeout = new CancellationTokenSource(BodyTimeout, clock);
+            var request = await JsonSerializer.DeserializeAsync<TRequest>(http.Request.Body, JoinProtocol.Json, timeout.Token) ?? throw new JsonException();
             await http.Response.WriteAsJsonAsync(await answer(request), JoinProtocol.Json, http.RequestAborted);
         }
-        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && ProblemOf(e) is { } problem)
+        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && ToApiProblem(e) is { } problem)
         {
             await problem.ExecuteAsync(http);
         }
     }
 
-    private static ApiProblem? ProblemOf(Exception e) => e switch
+    private static ApiProblem? ToApiProblem(Exception e) => e switch
     {
         RefusalException refused => new ApiProblem(refused.Kind, e.Message),
         SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
@@ -66,8 +66,8 @@ internal sealed class JoinService(
     };
 
     private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
-        new((await InvitationAsync(http, request.Token, request.Key)).Roles, Config.Etcd?.Managed is not null, clock.GetUtcNow(),
-            SharedSettings.LocalOf(Config))
+        new((await ValidateInvitationAsync(http, request.Token, request.Key)).Roles, Config.Etcd?.Managed is not null, clock.GetUtcNow(),
+            SharedSettings.FindLocalStoreKeys(Config))
         {
             EtcdVersion = Config.Etcd?.Managed?.Known.Last.Version,
         };
@@ -75,11 +75,11 @@ internal sealed class JoinService(
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
     {
         var (node, cancel) = (request.Node, http.RequestAborted);
-        var invitation = await InvitationAsync(http, request.Token, node.Key);
+        var invitation = await ValidateInvitationAsync(http, request.Token, node.Key);
         CheckHosts(request.Hosts);
         if (!IsWellFormed(request) || NodeAddress.Parse(node.Remoting) is not { } remoting || !request.Hosts.Contains(remoting.Host))
             throw new RefusalException(ProblemKind.InvalidDocument, "The name, roles, addresses or key of the node are malformed.");
-        if (await CallBack.TryAsync(remoting, request.Nonce, clock) is { } unreached)
+        if (await ReachabilityCheck.ProbeAsync(remoting, request.Nonce, clock) is { } unreached)
         {
             throw new RefusalException(ProblemKind.ClusterRefused,
                 $"Node {Config.Name} cannot reach the new node at {node.Remoting} ({unreached}). "
@@ -87,44 +87,44 @@ internal sealed class JoinService(
         }
 
         // Consume the invitation before signing anything.
-        var admit = () => keeper.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
-        var entry = EntryOf(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
-        var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.Ended(AuditOutcome.Failed, why) : e.Done(), cancel) ?? admit());
+        var admit = () => trustClient.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
+        var entry = CreateAuditEntry(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
+        var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.WithOutcome(AuditOutcome.Failed, why) : e.AsDone(), cancel) ?? admit());
         if (answer.Refusal is { } refusal) throw new RefusalException(ProblemKind.ClusterRefused, refusal);
-        folder.Follow(answer.Book.Cluster);
+        folder.ApplyUpdate(answer.Book.Cluster);
         var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
-        var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.GrantOf(Config.Storage) : null;
+        var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.CreateJoinGrant(Config.Storage) : null;
         return new JoinAnswer(issued, SharedSettings.For(node, Config, issued.Cluster).ToHocon(), grant);
     }
 
     // Does not ask the scheduler, which may be unavailable after a full outage. If this node missed a revocation, peers still reject the new certificate by its key.
-    private Issued Renew(RenewRequest request)
+    private IssuedCertificate Renew(RenewRequest request)
     {
         CheckHosts(request.Hosts);
-        if (folder.Trust.Present.Cluster.WithKey(request.Key) is not { } node || !request.IsSigned())
+        if (folder.Trust.Current.Cluster.FindByKey(request.Key) is not { } node || !request.HasValidSignature())
             throw new RefusalException(ProblemKind.Forbidden, "The request is not signed by a node of this cluster.");
-        if (node.RevokedAt is { } at) throw new RefusalException(ProblemKind.Forbidden, TrustFolder.Revoked(node.Name, at) + ".");
+        if (node.RevokedAt is { } at) throw new RefusalException(ProblemKind.Forbidden, TrustFolder.FormatRevokedMessage(node.Name, at) + ".");
         return folder.Issue(request.Key, request.Hosts);
     }
 
-    private async Task<Invitation> InvitationAsync(HttpContext http, string text, string key)
+    private async Task<Invitation> ValidateInvitationAsync(HttpContext http, string text, string key)
     {
         if (failures.IsBlocked(http))
             throw new RefusalException(ProblemKind.TooManyRequests, "Too many invalid tokens from this address. Try again in a minute.");
         if (Token.TryParse(text, out var token, out var problem))
         {
-            var book = (await keeper.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
+            var book = (await trustClient.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
             problem = book.WhyNotInvited(token.Id, token.Hash, key, clock.GetUtcNow());
             if (problem is null) return book.Invitations.First(invitation => invitation.Id == token.Id);
         }
 
-        failures.Note(http);
-        audit?.Note(EntryOf(http, token?.Id ?? "", "").Ended(AuditOutcome.Denied, problem));
+        failures.RecordFailure(http);
+        audit?.RecordEvent(CreateAuditEntry(http, token?.Id ?? "", "").WithOutcome(AuditOutcome.Denied, problem));
         throw new RefusalException(ProblemKind.Forbidden, problem);
     }
 
-    private static AuditEntry EntryOf(HttpContext http, string invitation, string thing) =>
-        new(new AuditCaller("invitation", invitation, invitation, RequestAuthentication.AddressOf(http).ToString(), "join"), "node.join", thing);
+    private static AuditEntry CreateAuditEntry(HttpContext http, string invitation, string resource) =>
+        new(new AuditCaller("invitation", invitation, invitation, RequestAuthentication.AddressOf(http).ToString(), "join"), "node.join", resource);
 
     private static bool IsWellFormed(JoinRequest request)
     {
@@ -132,12 +132,12 @@ internal sealed class JoinService(
         if (!char.IsAsciiLetterOrDigit(name[0]) || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')) return false;
         if (node.Roles.Intersect(NodeRoles.All).Count() != node.Roles.Length) return false;
         if (node.Https.Length > 0 && NodeAddress.Parse(node.Https) is null) return false;
-        return NodeKeys.IsFit(node.Key) && NodeKeys.HasSigned(node.Key, request.Token, request.Signature);
+        return NodeKeys.IsValidPublicKey(node.Key) && NodeKeys.VerifySignature(node.Key, request.Token, request.Signature);
     }
 
     private static void CheckHosts(ImmutableArray<string> hosts)
     {
-        if (hosts.Length > MostHosts || !hosts.All(NodeAddress.IsHost))
-            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate can contain at most {MostHosts} host names and IP addresses.");
+        if (hosts.Length > MaxHosts || !hosts.All(NodeAddress.IsHost))
+            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate can contain at most {MaxHosts} host names and IP addresses.");
     }
 }

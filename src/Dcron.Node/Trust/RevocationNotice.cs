@@ -9,17 +9,17 @@ namespace Dcron.Node.Trust;
 internal static class RevocationNotice
 {
     // Short, so that a node that was only disconnected can rejoin quickly.
-    public static readonly TimeSpan AskFor = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan QueryTimeout = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan FirstPause = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan InitialDelay = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxDelay = TimeSpan.FromMinutes(1);
 
     /// <summary>Returns the revocation message from a signing node, or null if the node is not revoked or none responds in time.</summary>
-    public static async Task<string?> AskIfRevokedAsync(NodeConfig config, TimeSpan within)
+    public static async Task<string?> AskIfRevokedAsync(NodeConfig config, TimeSpan timeout)
     {
         if (config.TrustFiles is not TrustFolder folder) return null;
-        using var patience = new CancellationTokenSource(within, TimeProvider.System);
-        return await folder.AskIfRevokedAsync(patience.Token);
+        using var timeoutSource = new CancellationTokenSource(timeout, TimeProvider.System);
+        return await folder.AskIfRevokedAsync(timeoutSource.Token);
     }
 
     /// <summary>Shuts down a node that was revoked while offline. Its peers disconnect without a reason, so it would otherwise retry joining forever while its adopted commands kept running.</summary>
@@ -27,7 +27,7 @@ internal static class RevocationNotice
     public static async Task<string?> WatchJoinAsync(NodeConfig config, ActorSystem system, Func<bool> hasJoined, CancellationToken stop)
     {
         if (config.TrustFiles is not TrustFolder folder) return null;
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        for (var pause = InitialDelay; ; pause = pause * 2 < MaxDelay ? pause * 2 : MaxDelay)
         {
             await Task.Delay(pause, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (stop.IsCancellationRequested || hasJoined()) return null;
@@ -37,7 +37,7 @@ internal static class RevocationNotice
         }
     }
 
-    public static string AdviceTo(NodeConfig config) => config.Trust is null
+    public static string GetRejoinAdvice(NodeConfig config) => config.Trust is null
         ? "Restart it to rejoin."
         : "Restart it to rejoin, unless 'dcron node certificates' shows it as revoked.";
 }

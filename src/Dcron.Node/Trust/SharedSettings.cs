@@ -10,10 +10,10 @@ namespace Dcron.Node.Trust;
 /// <summary>The settings that a joining node receives: those that all nodes must agree on, plus the store settings for a scheduler node.</summary>
 internal static class SharedSettings
 {
-    private static readonly string[] OfAll =
+    private static readonly string[] SectionsForAllNodes =
         ["dcron.cluster.name", "dcron.cluster.death-certificate", "dcron.executor.warrant", "akka.cluster.failure-detector"];
 
-    private static readonly string[] OfSchedulers =
+    private static readonly string[] SectionsForSchedulers =
     [
         "akka.persistence", "akka.coordination", "akka.cluster.singleton", "akka.cluster.split-brain-resolver", "dcron.postgresql", "dcron.history",
         "dcron.scheduler", "dcron.limits", "dcron.dkron", "dcron.audit", ManagedEtcdKeys.RunKey, TrustSettings.LifetimeKey,
@@ -22,20 +22,20 @@ internal static class SharedSettings
     public static Settings For(TrustedNode node, NodeConfig own, ClusterTrust cluster)
     {
         var schedules = node.Roles.Contains(NodeRoles.Scheduler);
-        string[] sections = schedules ? [.. OfAll, .. OfSchedulers] : OfAll;
+        string[] sections = schedules ? [.. SectionsForAllNodes, .. SectionsForSchedulers] : SectionsForAllNodes;
         var shared = new Settings();
-        shared.Set(ConfigLayers.BeyondDefaults(own.Given).ExceptBy(LocalOf(own), s => s.Path)
+        shared.Set(ConfigLayers.GetNonDefault(own.Given).ExceptBy(FindLocalStoreKeys(own), s => s.Path)
             .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section))));
-        if (schedules && !own.KeepsList) shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.SeedsOf(cluster)], own.Name));
+        if (schedules && !own.UsesMembershipTable) shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.GetSeedAddresses(cluster)], own.Name));
         return shared;
     }
 
     /// <summary>Keys that address the store by loopback or a Unix socket, which would be a different store on another machine. Empty for a single-machine cluster.</summary>
-    public static string[] LocalOf(NodeConfig own) => IsLocal(NodeAddress.Of(NodeAddress.HostOf(own.Given), own.RemotingPort))
+    public static string[] FindLocalStoreKeys(NodeConfig own) => IsLocal(NodeAddress.Format(NodeAddress.GetAdvertisedHost(own.Given), own.RemotingPort))
         ? []
-        : [.. own.Given.All.Where(setting => ServersIn(setting).Any(IsLocal)).Select(setting => setting.Path)];
+        : [.. own.Given.All.Where(setting => GetServers(setting).Any(IsLocal)).Select(setting => setting.Path)];
 
-    private static IEnumerable<string> ServersIn(Setting setting)
+    private static IEnumerable<string> GetServers(Setting setting)
     {
         if (setting.Path == "akka.persistence.etcd.endpoints") return setting.List ?? [];
         if (!setting.Path.EndsWith(".connection-string", StringComparison.Ordinal)) return [];

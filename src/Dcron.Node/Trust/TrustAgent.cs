@@ -12,21 +12,21 @@ using Dcron.Node.Hocon;
 namespace Dcron.Node.Trust;
 
 /// <summary>Keeps a running node's credentials current: reports them to the scheduler, saves trust updates and renews the certificate. It is not an actor because it does file I/O.</summary>
-internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClient keeper, ActorSystem system, TimeProvider clock, ILogger<TrustAgent> log)
+internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClient trustClient, ActorSystem system, TimeProvider clock, ILogger<TrustAgent> log)
     : BackgroundService
 {
-    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan WarningInterval = TimeSpan.FromMinutes(10);
 
-    private long? warned;
+    private long? lastWarningAt;
 
     // A linked executor has no gossip.
     private bool HasEnded => system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
 
     /// <summary>Returns a message with the remedy if the node knows that it is revoked, otherwise null.</summary>
-    public static string? RevocationOf(NodeConfig config)
+    public static string? GetRevocationMessage(NodeConfig config)
     {
-        if (config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at) return null;
-        if (own.Cluster.HasAuthority()) return TrustFolder.Revoked(config.Name, at) + ".";
+        if (config.Trust?.Current is not { } own || own.RevokedAt(own.Certificate) is not { } at) return null;
+        if (own.Cluster.HasAuthority()) return TrustFolder.FormatRevokedMessage(config.Name, at) + ".";
         return $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
     }
 
@@ -35,9 +35,9 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {
         if (config.TrustFiles is not { Trust: var trust } files) return;
-        if (RevocationOf(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
+        if (GetRevocationMessage(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
         // Nodes with a shared certificate accept no incoming connections, so their host is not checked.
-        var host = trust.Identity.SharedPrefix() is null ? NodeAddress.HostOf(config.Given) : null;
+        var host = trust.Identity.SharedPrefix() is null ? NodeAddress.GetAdvertisedHost(config.Given) : null;
         for (var round = 0; trust.Check(trust.Certificate, host: host).Refusal is { } unfit; round++)
         {
             try
@@ -48,7 +48,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             }
             catch (Exception e) when (IsExpected(e))
             {
-                if (files is not TrustFolder { Signs: false }) throw new StartException(NodeExitCode.Configuration, e.Message, e);
+                if (files is not TrustFolder { CanSign: false }) throw new StartException(NodeExitCode.Configuration, e.Message, e);
                 if (round % 10 == 0) log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
             }
         }
@@ -58,15 +58,15 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     {
         // Refresh in parallel with reporting, so that an unresponsive signer cannot delay a revocation.
         var refreshing = Task.CompletedTask;
-        while (RevocationOf(config) is null)
+        while (GetRevocationMessage(config) is null)
         {
             if (refreshing.IsCompleted)
             {
                 await refreshing;
-                refreshing = TryAsync(RefreshAsync, stoppingToken);
+                refreshing = RunAndLogFailureAsync(RefreshAsync, stoppingToken);
             }
 
-            await TryAsync(ReportAsync, stoppingToken);
+            await RunAndLogFailureAsync(ReportAsync, stoppingToken);
             if (HasEnded) return;
         }
 
@@ -77,20 +77,20 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
 
     private async Task RefreshAsync(CancellationToken cancel)
     {
-        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, valid until {End:u}", Chains.EndOf(files.Trust.Certificate));
-        if ((files as TrustFolder)?.Proposal() is { } proposal) await keeper.AskAsync(proposal, cancel);
+        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, valid until {End:u}", Chains.ValidUntil(files.Trust.Certificate));
+        if ((files as TrustFolder)?.CreateProposal() is { } proposal) await trustClient.AskAsync(proposal, cancel);
     }
 
     private async Task ReportAsync(CancellationToken cancel)
     {
-        var own = files.Trust.Present;
+        var own = files.Trust.Current;
         var report = new TrustReport(
-            config.Name, Pem.Of([own.Certificate, .. own.Intermediates]), own.Cluster.Version, Chains.NameOf(own.Roots[^1]),
+            config.Name, Pem.Export([own.Certificate, .. own.Intermediates]), own.Cluster.Version, Chains.NameOf(own.Roots[^1]),
             config.RemotingAddress, config.HttpsAddress);
-        if (await keeper.ReportAsync(report, cancel) is { } told) files.Follow(told);
+        if (await trustClient.ReportAsync(report, cancel) is { } told) files.ApplyUpdate(told);
     }
 
-    private async Task TryAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
+    private async Task RunAndLogFailureAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
     {
         try
         {
@@ -99,15 +99,15 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             // No error here justifies stopping a node whose certificate is valid.
-            if (!HasEnded && (warned is not { } last || clock.GetElapsedTime(last) > WarnEvery))
+            if (!HasEnded && (lastWarningAt is not { } last || clock.GetElapsedTime(last) > WarningInterval))
             {
-                warned = clock.GetTimestamp();
+                lastWarningAt = clock.GetTimestamp();
                 log.LogWarning(
                     IsExpected(e) ? null : e, "Keeping the current certificate, valid until {End:u}, and will retry: {Problem}",
-                    Chains.EndOf(files.Trust.Certificate), e.Message);
+                    Chains.ValidUntil(files.Trust.Certificate), e.Message);
             }
 
-            await Task.Delay(TrustClient.ReportEvery, clock, cancel);
+            await Task.Delay(TrustClient.ReportInterval, clock, cancel);
         }
     }
 

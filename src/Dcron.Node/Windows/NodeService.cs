@@ -12,7 +12,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
     /// <summary>The service's first argument. It sets the base directory for relative paths, which would otherwise be System32.</summary>
     public const string FolderOption = "--service-folder";
 
-    private static readonly TimeSpan StillStopping = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan StopProgressInterval = TimeSpan.FromSeconds(5);
 
     private readonly CancellationTokenSource stop = new();
     private Task<int> node = Task.FromResult(0);
@@ -24,12 +24,12 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         return ExitCode;
     }
 
-    protected override void OnStart(string[] args) => _ = EndWithAsync(node = Task.Run(() => RunAsync(args.FirstOrDefault())));
+    protected override void OnStart(string[] args) => _ = StopWhenNodeExitsAsync(node = Task.Run(() => RunAsync(args.FirstOrDefault())));
 
     protected override void OnStop()
     {
         stop.Cancel();
-        while (!node.Wait(StillStopping)) RequestAdditionalTime(StillStopping * 4);
+        while (!node.Wait(StopProgressInterval)) RequestAdditionalTime(StopProgressInterval * 4);
         ExitCode = node.Result;
     }
 
@@ -38,29 +38,29 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
     private async Task<int> RunAsync(string? reportTo)
     {
         using var report = new StartReport(reportTo);
-        var complaints = new StringWriter();
-        Console.SetError(complaints);
+        var errors = new StringWriter();
+        Console.SetError(errors);
         var code = (int)NodeExitCode.Internal;
         try
         {
             var (folder, rest) = arguments is [FolderOption, var given, .. var others] ? (given, others) : (".", arguments);
             Environment.CurrentDirectory = folder;
-            code = await runNode(rest, new Supervision(() => report.Tell(0, ""), stop.Token));
+            code = await runNode(rest, new Supervision(() => report.Send(0, ""), stop.Token));
         }
         catch (Exception e)
         {
-            complaints.WriteLine(e);
+            errors.WriteLine(e);
         }
 
         if (code == 0) return code;
-        var why = $"dcrond exited with code {code}. {complaints}".Trim();
-        report.Tell(code, why);
-        TellEventLog(why);
+        var why = $"dcrond exited with code {code}. {errors}".Trim();
+        report.Send(code, why);
+        WriteToEventLog(why);
         return code;
     }
 
     // Windows restarts a service whose process exits without notice, but not one that reports that it has stopped.
-    private async Task EndWithAsync(Task<int> ending)
+    private async Task StopWhenNodeExitsAsync(Task<int> ending)
     {
         var code = await ending;
         if (stop.IsCancellationRequested) return;
@@ -68,7 +68,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         else Environment.Exit(code);
     }
 
-    private void TellEventLog(string why)
+    private void WriteToEventLog(string why)
     {
         try
         {

@@ -10,7 +10,7 @@ namespace Dcron.Node.Windows;
 [SupportedOSPlatform("windows")]
 internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposable
 {
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly ServiceController service = new(name);
 
@@ -19,22 +19,22 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         if (ServiceController.GetServices().Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase)))
             throw new StartException(NodeExitCode.Usage, $"The service {name} already exists. To change its options, run 'dcrond service uninstall' first.");
         var line = $"\"{Path.Combine(AppContext.BaseDirectory, "dcrond.exe")}\" {WindowsArguments.Join(arguments)}";
-        await ScAsync("create", "binPath=", line, "start=", "auto", "DisplayName=", $"Dcron node ({name})");
+        await RunScAsync("create", "binPath=", line, "start=", "auto", "DisplayName=", $"Dcron node ({name})");
         try
         {
-            await ScAsync("description", "Runs the jobs of Dcron, the distributed cron.");
-            await ScAsync("failure", "reset=", "3600", "actions=", "restart/2000/restart/2000/restart/10000");
+            await RunScAsync("description", "Runs the jobs of Dcron, the distributed cron.");
+            await RunScAsync("failure", "reset=", "3600", "actions=", "restart/2000/restart/2000/restart/10000");
         }
         catch (Win32Exception)
         {
-            await ScAsync("delete");
+            await RunScAsync("delete");
             throw;
         }
     }
 
     public async Task<string> StartAsync(CancellationToken cancel)
     {
-        if (await SettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} is already running.";
+        if (await WaitUntilSettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} is already running.";
         await StartReport.AwaitAsync(id => service.Start([id]), cancel);
         return $"The service {name} is running.";
     }
@@ -44,21 +44,21 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
         const int cannotAcceptNow = 1061, notActive = 1062;
         try
         {
-            if (await SettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
+            if (await WaitUntilSettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
         }
         catch (InvalidOperationException e) when (e.InnerException is Win32Exception { NativeErrorCode: cannotAcceptNow or notActive })
         {
             // The service is already stopping.
         }
 
-        await UntilAsync(status => status == ServiceControllerStatus.Stopped, cancel);
+        await WaitForStatusAsync(status => status == ServiceControllerStatus.Stopped, cancel);
         return $"The service {name} is stopped.";
     }
 
     public async Task<string> UninstallAsync(CancellationToken cancel)
     {
         await StopAsync(cancel);
-        await ScAsync("delete");
+        await RunScAsync("delete");
         return $"The service {name} was removed. Its data directory is unchanged.";
     }
 
@@ -74,17 +74,17 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     private StartException NotRunning(string state) => new(NodeExitCode.Unreachable, $"The service {name} is {state}.");
 
-    private Task<ServiceControllerStatus> SettledAsync(CancellationToken cancel) =>
-        UntilAsync(status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending), cancel);
+    private Task<ServiceControllerStatus> WaitUntilSettledAsync(CancellationToken cancel) =>
+        WaitForStatusAsync(status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending), cancel);
 
-    private async Task<ServiceControllerStatus> UntilAsync(Func<ServiceControllerStatus, bool> isWanted, CancellationToken cancel)
+    private async Task<ServiceControllerStatus> WaitForStatusAsync(Func<ServiceControllerStatus, bool> isWanted, CancellationToken cancel)
     {
-        for (service.Refresh(); !isWanted(service.Status); service.Refresh()) await Task.Delay(LookAgain, clock, cancel);
+        for (service.Refresh(); !isWanted(service.Status); service.Refresh()) await Task.Delay(PollInterval, clock, cancel);
         return service.Status;
     }
 
     // .NET cannot create or delete a service. The exit code of sc.exe is the Win32 error code.
-    private async Task ScAsync(string verb, params string[] arguments)
+    private async Task RunScAsync(string verb, params string[] arguments)
     {
         var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments])
         {

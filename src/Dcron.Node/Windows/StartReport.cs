@@ -20,7 +20,7 @@ internal sealed class StartReport : IDisposable
         if (!Guid.TryParse(id, out var known)) return;
         pipe = new NamedPipeClientStream(".", Prefix + known, PipeDirection.Out, PipeOptions.None, TokenImpersonationLevel.Anonymous);
         // Connect immediately, so that the caller also notices a crash.
-        UnlessGone(() => pipe.Connect(timeout: 1));
+        IgnorePipeErrors(() => pipe.Connect(timeout: 1));
     }
 
     /// <param name="start">Starts the service with this argument.</param>
@@ -34,16 +34,16 @@ internal sealed class StartReport : IDisposable
         var connecting = pipe.WaitForConnectionAsync(cancel);
         start(id);
         await connecting;
-        using var said = new MemoryStream();
-        await pipe.CopyToAsync(said, cancel);
-        if (said.ToArray() is not [var code, .. var why]) throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
+        using var received = new MemoryStream();
+        await pipe.CopyToAsync(received, cancel);
+        if (received.ToArray() is not [var code, .. var why]) throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
         if (code != 0) throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
     }
 
     /// <summary>Only the first call has an effect.</summary>
-    public void Tell(int code, string why)
+    public void Send(int code, string why)
     {
-        if (pipe is { IsConnected: true }) UnlessGone(() => pipe.Write([(byte)code, .. Encoding.UTF8.GetBytes(why)]));
+        if (pipe is { IsConnected: true }) IgnorePipeErrors(() => pipe.Write([(byte)code, .. Encoding.UTF8.GetBytes(why)]));
         Dispose();
     }
 
@@ -53,11 +53,11 @@ internal sealed class StartReport : IDisposable
         pipe = null;
     }
 
-    private static void UnlessGone(Action tell)
+    private static void IgnorePipeErrors(Action action)
     {
         try
         {
-            tell();
+            action();
         }
         catch (Exception e) when (e is IOException or TimeoutException or UnauthorizedAccessException)
         {

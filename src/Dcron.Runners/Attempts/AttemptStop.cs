@@ -28,6 +28,6 @@ public sealed class AttemptStop
 
     /// <summary>Attributes a failure to a preceding stop request. A success is unchanged, because the work had already finished.</summary>
     /// <remarks>A result with a timestamp comes from a shim, which has already classified it. A later stop may have arrived while the shim sent its mail.</remarks>
-    public RunEnd Explain(RunEnd end) =>
+    public RunEnd ApplyStopReason(RunEnd end) =>
         Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null } ? end with { Outcome = stopped.Outcome, Reason = stopped.Text } : end;
 }

@@ -19,14 +19,14 @@ public interface IWorkRunner
 /// <summary>The context in which a runner performs one attempt.</summary>
 /// <param name="Node">Name of the node it runs on.</param>
 /// <param name="Output">Receives the output while the work runs.</param>
-/// <param name="Began">Optional callback for the process id, if the process could outlive the node.</param>
-public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output, TimeProvider Clock, Action<int>? Began = null)
+/// <param name="OnProcessStarted">Optional callback for the process id, if the process could outlive the node.</param>
+public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output, TimeProvider Clock, Action<int>? OnProcessStarted = null)
 {
     /// <summary>Canceled when the node cannot wait any longer. Work that is stopping is then killed, regardless of its grace period.</summary>
     public CancellationToken Kill { get; init; }
 
     /// <summary>Optional callback for the resource usage, called before the result is returned.</summary>
-    public Action<ResourceUsage>? Used { get; init; }
+    public Action<ResourceUsage>? OnResourceUsage { get; init; }
 
     /// <summary>The W3C Trace Context traceparent of the work, or null if tracing is off.</summary>
     public string? TraceParent { get; init; }

@@ -7,9 +7,9 @@ namespace Dcron.Runners.Attempts;
 /// <summary>The node-local policies that apply to every attempt.</summary>
 public sealed record NodeRules(ExecutionPolicy Allow, SecretSources Secrets, AttemptLimits Limits, InheritedVariables Inherited)
 {
-    public static NodeRules Default { get; } = Of(new RunnerOptions(), _ => null, _ => { });
+    public static NodeRules Default { get; } = Create(new RunnerOptions(), _ => null, _ => { });
 
-    public static NodeRules Of(RunnerOptions options, Func<string, string?> environment, Action<string> warn)
+    public static NodeRules Create(RunnerOptions options, Func<string, string?> environment, Action<string> warn)
     {
         var secrets = new SecretSources(options, environment);
         var allow = new ExecutionPolicy(options, [.. options.ProtectedPaths, .. secrets.Folders]);

@@ -29,7 +29,7 @@ public sealed class ConnectorFolder : AssemblyLoadContext
     public static IReadOnlyList<IConnector> Open(string setting)
     {
         if (setting is "off" or "") return [];
-        if (setting != "auto") return Loaded.GetOrAdd(Path.GetFullPath(setting), Read);
+        if (setting != "auto") return Loaded.GetOrAdd(Path.GetFullPath(setting), LoadConnectors);
         var beside = Path.Combine(AppContext.BaseDirectory, "connectors");
         return File.Exists(Path.Combine(beside, Library)) ? Open(beside) : [];
     }
@@ -40,23 +40,23 @@ public sealed class ConnectorFolder : AssemblyLoadContext
     protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
         resolver.ResolveUnmanagedDllToPath(unmanagedDllName) is { } path ? LoadUnmanagedDllFromPath(path) : 0;
 
-    private static IReadOnlyList<IConnector> Read(string folder)
+    private static IReadOnlyList<IConnector> LoadConnectors(string folder)
     {
         var library = Path.Combine(folder, Library);
-        if (!File.Exists(library)) throw Wrong($"has no {Library}");
+        if (!File.Exists(library)) throw InvalidDirectory($"has no {Library}");
         try
         {
-            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version) throw Wrong($"has version {version?.ToString(3)}");
-            if (!File.Exists(Path.Combine(folder, Dependencies))) throw Wrong($"has no {Dependencies}");
+            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version) throw InvalidDirectory($"has version {version?.ToString(3)}");
+            if (!File.Exists(Path.Combine(folder, Dependencies))) throw InvalidDirectory($"has no {Dependencies}");
             var types = new ConnectorFolder(library).LoadFromAssemblyPath(library).GetExportedTypes();
             return [.. types.Where(typeof(IConnector).IsAssignableFrom).Select(Activator.CreateInstance).Cast<IConnector>()];
         }
         catch (Exception fault) when (fault is BadImageFormatException or IOException or UnauthorizedAccessException or TypeLoadException
             or InvalidOperationException)
         {
-            throw Wrong($"cannot be loaded ({fault.Message.Trim()})");
+            throw InvalidDirectory($"cannot be loaded ({fault.Message.Trim()})");
         }
 
-        ConnectorException Wrong(string what) => new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
+        ConnectorException InvalidDirectory(string what) => new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
     }
 }

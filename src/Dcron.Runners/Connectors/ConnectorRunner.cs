@@ -22,8 +22,8 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
         var work = (ConnectorWork)run.Attempt.Work;
         // Validate again, because secrets have been substituted.
         foreach (var (name, value) in work.Headers())
-            if (ConnectorRules.WrongHeader(work, name, value) is { } wrong) return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
-        foreach (var (name, value) in HttpRequests.HeadersOf(run))
+            if (ConnectorRules.WhyInvalidHeader(work, name, value) is { } wrong) return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
+        foreach (var (name, value) in HttpRequests.GetAttemptHeaders(run))
         {
             // Job names may contain any Unicode characters, but gRPC and NATS headers must be ASCII.
             if (!work.Headers().Any(own => own.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
@@ -43,7 +43,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
     }
 
     private static ConnectorWork WithFiles(ConnectorWork work, Run run) =>
-        work.FileFields().Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.Of(work, field).Read(run)));
+        work.FileFields().Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.FromField(work, field).Read(run)));
 
     private async Task<RunEnd> SendAsync(ConnectorWork work, Run run, CancellationToken stop)
     {

@@ -28,8 +28,8 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
         try
         {
             // cron's init script deletes the file, and a lock on a deleted file has no effect.
-            var present = FileStatus.Of(path);
-            if (held is null || !FileStatus.Of(held).IsSameFile(present)) Acquire(isNew: present is null);
+            var present = FileStatus.ForPath(path);
+            if (held is null || !FileStatus.ForHandle(held).IsSameFile(present)) Acquire(isNew: present is null);
             // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0) RandomAccess.SetLength(held, 0);
             (IsCronRunning, Problem) = (false, null);
@@ -46,7 +46,7 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
     }
 
     /// <summary>True once after the lock has passed from a cron daemon, or from an unknown holder, to this node.</summary>
-    public bool TakeCronHasRun()
+    public bool ConsumeCronHasRun()
     {
         if (!IsHeld || !cronHasRun) return false;
         cronHasRun = false;

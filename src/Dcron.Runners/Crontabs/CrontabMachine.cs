@@ -15,12 +15,12 @@ internal sealed record CrontabMachine
     /// <summary>Returns null if the account does not exist or the lookup failed, which the C library does not reliably distinguish.</summary>
     public Func<string, uint?> FindUid { get; init; } = name => Find(() => Account.Find(name))?.Uid;
 
-    public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodesOwn)?.Name;
+    public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodeUser)?.Name;
 
-    public Func<TimeProvider, string> Boot { get; init; } = clock => BootId.Current(clock, new BootClock());
+    public Func<TimeProvider, string> GetBootId { get; init; } = clock => BootId.Current(clock, new BootClock());
 
     /// <summary>When process 1 started. Containers share their host's boot id, but each start has a new process 1.</summary>
-    public long ContainerStart { get; init; } = ProcessStat.Of(1)?.Started ?? 0;
+    public long ContainerStart { get; init; } = ProcessStat.Find(1)?.Started ?? 0;
 
     public Func<string, FallbackFolder> FallbackFor { get; init; } = folder => new(folder);
 
@@ -32,7 +32,7 @@ internal sealed record CrontabMachine
     public bool IsCronPath(string path)
     {
         string[] own = ["etc/crontab", "etc/cron.d", "var/spool/cron"];
-        string[] spellings = [RealPath.Of(path), RealPath.KeepingName(path)];
+        string[] spellings = [RealPath.Resolve(path), RealPath.ResolveParent(path)];
         return own.Any(each => spellings.Any(real => RealPath.IsWithin(real, Path.Join(Root, each))));
     }
 

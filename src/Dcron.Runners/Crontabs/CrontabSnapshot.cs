@@ -14,18 +14,18 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
 
     /// <summary>Returns null if the file changed while it was being read.</summary>
     /// <exception cref="IOException"/>
-    public static CrontabSnapshot? Take(string path)
+    public static CrontabSnapshot? Capture(string path)
     {
         var (entry, target) = Stat(path);
         // Opening a device can have side effects.
         if (target is not { IsRegular: true, Size: <= WatchedFile.MaxBytes }) return new(entry, target, []);
 
         using var handle = SmallFile.Open(path);
-        if (FileStatus.Of(handle) != target) return null;
+        if (FileStatus.ForHandle(handle) != target) return null;
         using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
         var content = new byte[target.Size];
         var isWhole = stream.ReadAtLeast(content, content.Length, throwOnEndOfStream: false) == content.Length;
-        return isWhole && FileStatus.Of(handle) == target && FileStatus.Of(path, followLinks: false) == entry ? new(entry, target, content) : null;
+        return isWhole && FileStatus.ForHandle(handle) == target && FileStatus.ForPath(path, followLinks: false) == entry ? new(entry, target, content) : null;
     }
 
     /// <exception cref="IOException"/>
@@ -33,7 +33,7 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
 
     /// <summary>Returns why the file must not run under the rules of Debian's cron, or null if it may run.</summary>
     /// <param name="account">The uid of a spool file's user.</param>
-    public string? Refusal(WatchedFile file, uint? account, CrontabMachine machine)
+    public string? WhyNotRunnable(WatchedFile file, uint? account, CrontabMachine machine)
     {
         if (Entry is null || Target is null) return "it is a broken symbolic link; repair or remove it";
         if (!Target.IsRegular) return "it is not a regular file";
@@ -59,7 +59,7 @@ internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, by
 
     private static (FileStatus? Entry, FileStatus? Target) Stat(string path)
     {
-        var entry = FileStatus.Of(path, followLinks: false);
-        return (entry, entry is { IsLink: true } ? FileStatus.Of(path) : entry);
+        var entry = FileStatus.ForPath(path, followLinks: false);
+        return (entry, entry is { IsLink: true } ? FileStatus.ForPath(path) : entry);
     }
 }

@@ -40,8 +40,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var wereMisnamed = misnamed.ToList();
         misnamed.Clear();
         if (settings.File is { } single) Discover(single, PathKind.Standalone, listed, listErrors);
-        foreach (var path in settings.System) Discover(path, PathKind.System, listed, listErrors);
-        if (settings.Spool is { } spool) Discover(spool, PathKind.Spool, listed, listErrors);
+        foreach (var path in settings.SystemPaths) Discover(path, PathKind.System, listed, listErrors);
+        if (settings.SpoolDirectory is { } spool) Discover(spool, PathKind.Spool, listed, listErrors);
         cron?.Refresh();
 
         var hasChanged = RefreshFiles(zone.Id, isFirstScan) || last is null || !misnamed.SetEquals(wereMisnamed);
@@ -49,25 +49,25 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
 
         if (last is null && !files.Values.All(file => file.HasResult) && scans <= MaxScansWithoutResult) return null;
         hasChanged |= ClaimReboot(listErrors.Keys);
-        var booted = TakeBooted(listErrors.Keys);
+        var booted = TakeDueRebootFiles(listErrors.Keys);
         if (hasChanged || booted.Count > 0 || StateFile.SaveProblem is not null) Save();
 
-        var problems = ProblemsWith(listErrors.Values);
-        var cronHasRun = cron?.TakeCronHasRun() == true;
+        var problems = CollectProblems(listErrors.Values);
+        var cronHasRun = cron?.ConsumeCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems)) return null;
         lastProblems = problems;
-        var (before, result) = (last, Combine(problems, booted) with { CronHasRun = cronHasRun });
+        var (before, result) = (last, BuildResult(problems, booted) with { CronHasRun = cronHasRun });
         last = result;
-        return before is null || IsNews(result, before) ? result : null;
+        return before is null || ShouldReport(result, before) ? result : null;
     }
 
     public void Dispose() => cron?.Dispose();
 
-    private static bool IsNews(WatchedCrontabs now, WatchedCrontabs before)
+    private static bool ShouldReport(WatchedCrontabs now, WatchedCrontabs before)
     {
         if (now.CronHasRun || !now.RebootLines.IsEmpty) return true;
         var isUnchanged = now.Lines.SequenceEqual(before.Lines) && now.Problems.SequenceEqual(before.Problems) && now.Hints.SequenceEqual(before.Hints)
-            && now.Misnamed.SequenceEqual(before.Misnamed) && now.Inactive.SequenceEqual(before.Inactive);
+            && now.MisnamedFiles.SequenceEqual(before.MisnamedFiles) && now.Inactive.SequenceEqual(before.Inactive);
         return !isUnchanged;
     }
 
@@ -76,8 +76,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var changed = files.Values.Where(file => file.Refresh(zoneId, isFirstScan)).ToList();
         if (changed.Count == 0) return false;
         // A missing file normally gets a grace period. If its lines appear in another file, it was renamed, and waiting would run them twice.
-        var appeared = changed.SelectMany(file => file.Added).Select(line => RenamedLines.CommandOf(line.Job)).ToHashSet();
-        foreach (var file in files.Values.Where(file => file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.CommandOf(line.Job)))))
+        var appeared = changed.SelectMany(file => file.Added).Select(line => RenamedLines.GetUserAndCommand(line.Job)).ToHashSet();
+        foreach (var file in files.Values.Where(file => file.IsVanishing && file.Lines.Any(line => appeared.Contains(RenamedLines.GetUserAndCommand(line.Job)))))
             file.AcceptVanishing();
         return true;
     }
@@ -90,7 +90,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         try
         {
             if (last is null) isCronPath = Machine.IsCronPath(root);
-            if (kind != PathKind.Standalone && FileStatus.Of(root) is { IsDirectory: true })
+            if (kind != PathKind.Standalone && FileStatus.ForPath(root) is { IsDirectory: true })
                 paths.AddRange(ListCrontabs(root, kind));
             else if (kind != PathKind.Spool)
                 paths.Add(root);
@@ -105,8 +105,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         listed.UnionWith(paths);
         foreach (var path in paths.Where(path => !files.ContainsKey(path)))
         {
-            var memory = state.Files.GetValueOrDefault(path, WatchedMemory.None);
-            files[path] = new TrackedCrontab(Describe(path, kind), memory, Machine, clock) { IsCronPath = isCronPath == true };
+            var memory = state.Files.GetValueOrDefault(path, WatchedFileState.None);
+            files[path] = new TrackedCrontab(CreateWatchedFile(path, kind), memory, Machine, clock) { IsCronPath = isCronPath == true };
         }
     }
 
@@ -116,21 +116,21 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     private IEnumerable<string> ListCrontabs(string directory, PathKind kind)
     {
         var entries = Directory.EnumerateFileSystemEntries(directory).ToLookup(path => IsCrontabName(Path.GetFileName(path), kind));
-        if (kind == PathKind.System && !settings.Flavor.ReadsAnyName) misnamed.UnionWith(entries[false].Where(path => !IsLeftover(Path.GetFileName(path))));
+        if (kind == PathKind.System && !settings.Flavor.ReadsAnyFileName) misnamed.UnionWith(entries[false].Where(path => !IsBackupOrTemporaryFile(Path.GetFileName(path))));
         return entries[true];
     }
 
     // Editors and package managers rely on cron to ignore these.
-    private static bool IsLeftover(string name) => name is ['.' or '#', ..] or [.., '~'] || name.Any(char.IsControl)
+    private static bool IsBackupOrTemporaryFile(string name) => name is ['.' or '#', ..] or [.., '~'] || name.Any(char.IsControl)
         || Path.GetExtension(name).Split('-')[0] is ".dpkg" or ".ucf" or ".rpmnew" or ".rpmsave" or ".bak" or ".old" or ".orig" or ".disabled" or ".tmp";
 
     private bool IsCrontabName(string name, PathKind kind)
     {
         if (name[0] == '.' || name.Any(char.IsControl)) return false;
-        return (kind != PathKind.System && !settings.Flavor.ReadsAnyName) || CrontabReader.IsCronFileName(name, settings.Flavor);
+        return (kind != PathKind.System && !settings.Flavor.ReadsAnyFileName) || CrontabReader.IsCronFileName(name, settings.Flavor);
     }
 
-    private WatchedFile Describe(string path, PathKind kind) => new(path, node)
+    private WatchedFile CreateWatchedFile(string path, PathKind kind) => new(path, node)
     {
         Account = kind switch
         {
@@ -138,7 +138,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
             PathKind.Standalone => Machine.FindOwnName() ?? $"{Machine.NodeUid}",
             _ => null,
         },
-        IsRoots = kind != PathKind.Spool,
+        IsOwnedByRoot = kind != PathKind.Spool,
         IsStandalone = kind == PathKind.Standalone,
         Flavor = settings.Flavor,
         Group = settings.Group,
@@ -156,7 +156,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot());
         if (last is null)
         {
-            var boot = Machine.Boot(clock);
+            var boot = Machine.GetBootId(clock);
             forOthers = !BootId.AreSame(boot, state.Boot);
             forStandalone = forOthers || state.ContainerStart != Machine.ContainerStart;
             if (forOthers) state.AwaitedAtBoot.Clear();
@@ -172,7 +172,7 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     }
 
     /// <summary>Removes and returns the pending files whose <c>@reboot</c> lines can start now.</summary>
-    private HashSet<string> TakeBooted(IReadOnlyCollection<string> unlisted)
+    private HashSet<string> TakeDueRebootFiles(IReadOnlyCollection<string> unlisted)
     {
         var awaited = state.AwaitedAtBoot;
         foreach (var path in awaited.Where(path => !files.ContainsKey(path) && !unlisted.Any(root => IsIn(root, path))).ToList())
@@ -194,20 +194,20 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         StateFile.Save(state);
     }
 
-    private List<string> ProblemsWith(IEnumerable<string> listErrors)
+    private List<string> CollectProblems(IEnumerable<string> listErrors)
     {
         var lockProblem = cron is { IsCronRunning: true } || !files.Values.All(MayRun) ? cron?.Problem : null;
         string?[] general = [lockProblem, cron?.MarkerProblem, zone?.Problem, StateFile.LoadProblem, StateFile.SaveProblem];
-        return [.. general.OfType<string>(), .. listErrors, .. SkippedUnlikeSystemCron(), .. RootsFirst().SelectMany(file => file.Problems)];
+        return [.. general.OfType<string>(), .. listErrors, .. GetFlavorMismatchProblems(), .. GetFilesInPriorityOrder().SelectMany(file => file.Problems)];
     }
 
-    private IEnumerable<string> SkippedUnlikeSystemCron() => settings.SuggestedFlavor is { ReadsAnyName: true } own
+    private IEnumerable<string> GetFlavorMismatchProblems() => settings.SuggestedFlavor is { ReadsAnyFileName: true } own
         ? misnamed.Select(path => $"{path}: the file does not run, although {own.Title} would run it. Set dcron.crontabs.flavor = {own.Name}")
         : [];
 
-    private IEnumerable<TrackedCrontab> RootsFirst() => files.Values.OrderBy(file => !file.File.IsRoots).ThenBy(file => file.Memory.Lines.Count);
+    private IEnumerable<TrackedCrontab> GetFilesInPriorityOrder() => files.Values.OrderBy(file => !file.File.IsOwnedByRoot).ThenBy(file => file.Memory.Lines.Count);
 
-    private WatchedCrontabs Combine(List<string> known, HashSet<string> booted)
+    private WatchedCrontabs BuildResult(List<string> known, HashSet<string> booted)
     {
         var problems = new List<string>();
         var lines = WatchedQuota.Admit(files.Values.Where(MayRun).Select(file => (file.File, file.Lines)), problems);
@@ -215,21 +215,21 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         ImmutableArray<string> shown = [.. problems.Take(MaxProblems)];
         if (problems.Count > MaxProblems) shown = shown.Add($"{problems.Count - MaxProblems} more crontab problems are not listed");
 
-        var stopped = RootsFirst().SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.NameIn(file.File)))
+        var stopped = GetFilesInPriorityOrder().SelectMany(file => file.Memory.Lines, (file, line) => (File: file, Job: line.GetJobName(file.File)))
             .ExceptBy(lines.Select(line => line.Job.Name), line => line.Job);
         var atBoot = lines.Where(line => line.Job.Schedule is ClusterStartSchedule && booted.Contains(line.Job.Crontab!.File));
         return new WatchedCrontabs(lines, shown)
         {
             Inactive = [.. stopped.Take(WatchedCrontabs.MaxLines - lines.Length).Select(line => new InactiveLine(line.Job, WhyInactive(line.File)))],
-            Hints = [.. RootsFirst().SelectMany(file => file.Hints).Take(MaxProblems)],
-            Misnamed = [.. misnamed.Take(MaxProblems)],
+            Hints = [.. GetFilesInPriorityOrder().SelectMany(file => file.Hints).Take(MaxProblems)],
+            MisnamedFiles = [.. misnamed.Take(MaxProblems)],
             RebootLines = [.. atBoot.Select(line => line.Job.Name)],
         };
     }
 
     private string WhyInactive(TrackedCrontab file) => Excerpt.Head(
         (MayRun(file) ? file.Problems.FirstOrDefault() : cron?.Problem) ?? $"{file.File.Path}: the file has not been read yet, or the node has too many lines",
-        InactiveLine.MaxCause);
+        InactiveLine.MaxCauseLength);
 
     private enum PathKind
     {

@@ -37,7 +37,7 @@ internal sealed class MachineZone(CrontabMachine machine, TimeProvider clock)
         {
             // The file is briefly missing while it is replaced.
             var before = seen;
-            seen = FileStatus.Of(Path.Join(machine.Root, "etc/localtime")) ?? seen;
+            seen = FileStatus.ForPath(Path.Join(machine.Root, "etc/localtime")) ?? seen;
             return seen != before;
         }
         catch (IOException)

@@ -4,7 +4,7 @@ using Dcron.Core.Crontabs;
 namespace Dcron.Runners.Crontabs;
 
 /// <summary>Tracks one crontab and reads it once a change is stable. A read failure leaves its lines unchanged.</summary>
-internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, CrontabMachine machine, TimeProvider clock)
+internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, CrontabMachine machine, TimeProvider clock)
 {
     private const int MaxProblems = 10;
 
@@ -26,7 +26,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public WatchedFile File { get; private set; } = file;
 
-    public WatchedMemory Memory { get; private set; } = memory;
+    public WatchedFileState Memory { get; private set; } = memory;
 
     public ImmutableArray<WatchedLine> Lines { get; private set; } = [];
 
@@ -53,7 +53,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
     public void AcceptVanishing()
     {
-        (accepted, pending, Memory) = (pending, null, WatchedMemory.None);
+        (accepted, pending, Memory) = (pending, null, WatchedFileState.None);
         Read(accepted!);
     }
 
@@ -82,7 +82,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
     private CrontabSnapshot? Poll(bool isFirstScan)
     {
         if (pending is null && accepted?.IsCurrent(File.Path) == true) return null;
-        if (CrontabSnapshot.Take(File.Path) is not { } now) return null;
+        if (CrontabSnapshot.Capture(File.Path) is not { } now) return null;
 
         // Compare by content, so that a file that is rewritten unchanged every second still settles.
         if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content)) pendingSince = clock.GetTimestamp();
@@ -108,7 +108,7 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
 
         if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
         {
-            (Lines, Memory, problems) = ([], WatchedMemory.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
+            (Lines, Memory, problems) = ([], WatchedFileState.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
             IsRead = true;
             return;
         }
@@ -124,10 +124,10 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, Cro
                 return;
             }
 
-            File = File with { IsRoots = machine.CountsAsRoot(uid) };
+            File = File with { IsOwnedByRoot = machine.CountsAsRoot(uid) };
         }
 
-        if (snapshot.Refusal(File, lastUid, machine) is { } refusal)
+        if (snapshot.WhyNotRunnable(File, lastUid, machine) is { } refusal)
         {
             (Lines, problems) = ([], [$"{File.Path}: the file does not run: {refusal}"]);
             return;

@@ -7,7 +7,7 @@ namespace Dcron.Runners.Crontabs;
 
 /// <param name="Boot">The boot in which <c>@reboot</c> lines last started.</param>
 /// <param name="Files">The remembered state of each file, by path.</param>
-internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedMemory> Files)
+internal sealed record WatcherState(string Boot, long ContainerStart, Dictionary<string, WatchedFileState> Files)
 {
     /// <summary>Files and directories whose <c>@reboot</c> lines are due in this boot, but have not been read yet.</summary>
     public HashSet<string> AwaitedAtBoot { get; set; } = [];
@@ -27,7 +27,7 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
     {
         try
         {
-            if (fallback.Latest(path) is var latest && File.Exists(latest))
+            if (fallback.GetLatestPath(path) is var latest && File.Exists(latest))
             {
                 var text = File.ReadAllText(latest);
                 stored = latest == path ? text : null;
@@ -64,8 +64,8 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
         }
     }
 
-    private static bool IsValid(WatchedMemory? memory) =>
-        memory is not null && memory.Lines.All(line => line is { Slug.Length: <= WatchedNames.MaxSlug } && JobId.TryOf(line.Slug, out _));
+    private static bool IsValid(WatchedFileState? memory) =>
+        memory is not null && memory.Lines.All(line => line is { Slug.Length: <= WatchedNames.MaxSlugLength } && JobId.TryOf(line.Slug, out _));
 }
 
 [JsonSourceGenerationOptions(

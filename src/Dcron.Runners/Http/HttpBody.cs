@@ -9,7 +9,7 @@ namespace Dcron.Runners.Http;
 internal sealed class HttpBody(HttpContent content, params OutputBuffer[] outputs)
 {
     /// <summary>Length of the longest byte-order mark.</summary>
-    private const int MarkLength = 3;
+    private const int MaxBomLength = 3;
 
     /// <summary>Bytes read.</summary>
     public long Length { get; private set; }
@@ -26,25 +26,25 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             {
                 Length += count;
                 held += count;
-                if (decoders is null && held < MarkLength) continue;
-                Pass();
+                if (decoders is null && held < MaxBomLength) continue;
+                FlushToDecoders();
                 foreach (var output in outputs)
-                    if (output.Files is { } files) await files.RoomAsync().WaitAsync(stop);
+                    if (output.Files is { } files) await files.WaitForSpaceAsync().WaitAsync(stop);
             }
         }
         finally
         {
-            if (held > 0) Pass();
+            if (held > 0) FlushToDecoders();
             foreach (var decoder in decoders ?? []) decoder.End();
             ArrayPool<byte>.Shared.Return(buffer);
         }
 
-        void Pass()
+        void FlushToDecoders()
         {
             var bytes = buffer.AsSpan(0, held);
             if (decoders is null)
             {
-                var (encoding, mark) = EncodingOf(bytes);
+                var (encoding, mark) = DetectEncoding(bytes);
                 decoders = new EncodedOutput[outputs.Length];
                 for (var i = 0; i < outputs.Length; i++) decoders[i] = new EncodedOutput(encoding, outputs[i]) { Mask = outputs[i].NewMask() };
                 bytes = bytes[mark..];
@@ -56,7 +56,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
     }
 
     // A byte-order mark is part of the body, so it overrides a header that a proxy or a default may have set.
-    private (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> start) => start switch
+    private (Encoding Encoding, int Mark) DetectEncoding(ReadOnlySpan<byte> start) => start switch
     {
         [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
         [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),

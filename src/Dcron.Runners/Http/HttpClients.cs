@@ -13,7 +13,7 @@ namespace Dcron.Runners.Http;
 /// <summary>Caches one client per set of TLS options. A changed certificate file creates a new client.</summary>
 internal sealed class HttpClients
 {
-    private const int Max = 64;
+    private const int MaxClients = 64;
 
     private readonly Lock gate = new();
     private readonly Dictionary<Key, HttpConnections> clients = [];
@@ -32,7 +32,7 @@ internal sealed class HttpClients
     /// <exception cref="CannotSendException">A file in the TLS options is missing or invalid.</exception>
     public async ValueTask<HttpConnections> GetAsync(HttpTls tls, Run run, CancellationToken stop)
     {
-        var (ca, certificate, key) = JobFile.Of(tls);
+        var (ca, certificate, key) = JobFile.FromTls(tls);
         if ((ca ?? certificate ?? key) is null) return Get(tls, Pems.None, run.Node);
         return await SetUpStep.RunAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
     }
@@ -46,18 +46,18 @@ internal sealed class HttpClients
         }
 
         // Outside the lock, which all HTTP jobs share: parsing certificates takes time.
-        var made = Make(tls, pems, node);
+        var made = CreateConnections(tls, pems, node);
         lock (gate)
         {
             if (!clients.TryAdd(key, made)) return clients[key];
             oldestFirst.Enqueue(key);
             // The evicted client is not disposed, because requests may be in flight.
-            if (clients.Count > Max) clients.Remove(oldestFirst.Dequeue());
+            if (clients.Count > MaxClients) clients.Remove(oldestFirst.Dequeue());
             return made;
         }
     }
 
-    private static HttpConnections Make(HttpTls tls, Pems pems, string node) =>
+    private static HttpConnections CreateConnections(HttpTls tls, Pems pems, string node) =>
         new(() => new SocketsHttpHandler
         {
             AllowAutoRedirect = false, // see Redirects
@@ -65,7 +65,7 @@ internal sealed class HttpClients
             UseCookies = false, // jobs share the client and must not share a session
             ConnectCallback = ConnectAsync,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // job names may contain any Unicode characters
-            SslOptions = Options(tls, pems, node),
+            SslOptions = CreateSslOptions(tls, pems, node),
         });
 
     // Enables TCP keep-alive. Otherwise an attempt without a timeout would run forever if its server silently disappeared.
@@ -87,29 +87,29 @@ internal sealed class HttpClients
         }
     }
 
-    private static SslClientAuthenticationOptions Options(HttpTls tls, Pems pems, string node)
+    private static SslClientAuthenticationOptions CreateSslOptions(HttpTls tls, Pems pems, string node)
     {
         var options = new SslClientAuthenticationOptions();
         if (tls.SkipVerify) options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
-        else if (tls.CaFile is { } authorities) options.CertificateChainPolicy = Trust(authorities, pems.Ca!, node);
+        else if (tls.CaFile is { } authorities) options.CertificateChainPolicy = CreateChainPolicy(authorities, pems.Ca!, node);
 
-        if (tls.CertificateFile is { } file) options.ClientCertificateContext = ClientCertificate(file, pems, node);
+        if (tls.CertificateFile is { } file) options.ClientCertificateContext = LoadClientCertificate(file, pems, node);
         else if (tls.KeyFile is not null) throw new CannotSendException("a key file is given without the certificate file that it belongs to");
         return options;
     }
 
-    private static X509ChainPolicy Trust(string file, string pem, string node)
+    private static X509ChainPolicy CreateChainPolicy(string file, string pem, string node)
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
-        Read(file, node, "the CA file", () => policy.CustomTrustStore.ImportFromPem(pem));
+        WrapParseErrors(file, node, "the CA file", () => policy.CustomTrustStore.ImportFromPem(pem));
         if (policy.CustomTrustStore.Count == 0) throw new CannotSendException($"the CA file '{file}' on node {node} holds no PEM certificate");
         return policy;
     }
 
-    private static SslStreamCertificateContext ClientCertificate(string file, Pems pems, string node)
+    private static SslStreamCertificateContext LoadClientCertificate(string file, Pems pems, string node)
     {
         SslStreamCertificateContext? context = null;
-        Read(file, node, "the client certificate", () =>
+        WrapParseErrors(file, node, "the client certificate", () =>
         {
             using var fromPem = X509Certificate2.CreateFromPem(pems.Certificate, pems.Key ?? pems.Certificate);
             var chain = new X509Certificate2Collection();
@@ -121,7 +121,7 @@ internal sealed class HttpClients
         return context!;
     }
 
-    private static void Read(string file, string node, string what, Action read)
+    private static void WrapParseErrors(string file, string node, string what, Action read)
     {
         try
         {

@@ -9,14 +9,14 @@ namespace Dcron.Runners.Http;
 internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 {
     /// <summary>A server is busy at this many requests in the current and previous second combined.</summary>
-    public const int BusyFrom = 50;
+    public const int BusyThreshold = 50;
 
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
-    private readonly HttpMessageInvoker fresh = Invoker(createHandler(), lifetime: TimeSpan.Zero);
+    private readonly HttpMessageInvoker fresh = CreateInvoker(createHandler(), lifetime: TimeSpan.Zero);
 
     // The lifetime lets a change in DNS take effect.
-    private readonly HttpMessageInvoker shared = Invoker(createHandler(), lifetime: TimeSpan.FromMinutes(1));
+    private readonly HttpMessageInvoker shared = CreateInvoker(createHandler(), lifetime: TimeSpan.FromMinutes(1));
 
     private readonly Lock gate = new();
     private Dictionary<(string Host, int Port), int> current = [], previous = [];
@@ -24,9 +24,9 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
 
     /// <param name="request">Must have content. Otherwise the library resends it when its connection closes.</param>
     public Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, HttpWork work, TimeProvider clock, CancellationToken stop) =>
-        (!work.NewConnection && CountsAsBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
+        (!work.NewConnection && CountRequestAndCheckBusy(request.RequestUri!, clock) ? shared : fresh).SendAsync(request, stop);
 
-    private static HttpMessageInvoker Invoker(SocketsHttpHandler handler, TimeSpan lifetime)
+    private static HttpMessageInvoker CreateInvoker(SocketsHttpHandler handler, TimeSpan lifetime)
     {
         handler.PooledConnectionLifetime = lifetime;
 
@@ -35,7 +35,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
         return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }
 
-    private bool CountsAsBusy(Uri url, TimeProvider clock)
+    private bool CountRequestAndCheckBusy(Uri url, TimeProvider clock)
     {
         var server = (url.IdnHost, url.Port);
         lock (gate)
@@ -47,7 +47,7 @@ internal sealed class HttpConnections(Func<SocketsHttpHandler> createHandler)
                 if (elapsed >= 2 * Second) previous.Clear();
             }
 
-            return ++CollectionsMarshal.GetValueRefOrAddDefault(current, server, out _) + previous.GetValueOrDefault(server) >= BusyFrom;
+            return ++CollectionsMarshal.GetValueRefOrAddDefault(current, server, out _) + previous.GetValueOrDefault(server) >= BusyThreshold;
         }
     }
 }

@@ -6,18 +6,18 @@ namespace Dcron.Runners.Http;
 /// <summary>Formats request and response headers for the job output. Secret values are masked, because viewers can read the output.</summary>
 internal static class HttpHeads
 {
-    private static readonly string[] Secret = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
+    private static readonly string[] SecretHeaders = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
 
-    private static readonly HashSet<string> Harmless = new(StringComparer.OrdinalIgnoreCase)
+    private static readonly HashSet<string> HarmlessHeaders = new(StringComparer.OrdinalIgnoreCase)
     {
         "Accept", "Accept-Charset", "Accept-Encoding", "Accept-Language", "Cache-Control", "Content-Length", "Content-Type", "If-Match", "If-Modified-Since",
         "If-None-Match", "If-Unmodified-Since", "Idempotency-Key", "Pragma", "Prefer", "Range", "traceparent", "User-Agent",
     };
 
     /// <summary>Whether a request header is known not to hold a secret. Any other job header might, regardless of its name.</summary>
-    public static bool IsHarmless(string name) => Harmless.Contains(name) || name.StartsWith(HttpRequests.OwnHeaders, StringComparison.OrdinalIgnoreCase);
+    public static bool IsHarmless(string name) => HarmlessHeaders.Contains(name) || name.StartsWith(HttpRequests.DcronHeaderPrefix, StringComparison.OrdinalIgnoreCase);
 
-    public static string Of(HttpRequestMessage request, HttpWork work)
+    public static string FormatRequest(HttpRequestMessage request, HttpWork work)
     {
         var text = new StringBuilder($"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n");
         Add(text, request.Headers, work);
@@ -25,7 +25,7 @@ internal static class HttpHeads
         return text.Append('\n').ToString();
     }
 
-    public static string Of(HttpResponseMessage response, HttpWork work)
+    public static string FormatResponse(HttpResponseMessage response, HttpWork work)
     {
         var text = new StringBuilder();
         Add(text, response.Headers, work);
@@ -41,6 +41,6 @@ internal static class HttpHeads
 
     // The job's own headers are also masked in the response, since a server may echo them.
     private static bool IsSecret(string name, HttpWork work) =>
-        Secret.Contains(name, StringComparer.OrdinalIgnoreCase) || SecretNames.Includes(name)
+        SecretHeaders.Contains(name, StringComparer.OrdinalIgnoreCase) || SecretNames.IsSecret(name)
         || (!IsHarmless(name) && work.Headers.Keys.Contains(name, StringComparer.OrdinalIgnoreCase));
 }

@@ -12,51 +12,51 @@ namespace Dcron.Runners.Http;
 internal static class HttpRequests
 {
     /// <summary>Prefix of the headers that identify the attempt.</summary>
-    public const string OwnHeaders = "X-Dcron-";
+    public const string DcronHeaderPrefix = "X-Dcron-";
 
     private static readonly SearchValues<char> LineEnds = SearchValues.Create("\r\n\0");
 
     /// <exception cref="CannotSendException"/>
-    public static HttpRequestMessage Of(HttpWork work, Run run)
+    public static HttpRequestMessage Create(HttpWork work, Run run)
     {
-        var url = Url(work.Url);
-        var request = new HttpRequestMessage(Method(work.Method), url);
+        var url = ParseUrl(work.Url);
+        var request = new HttpRequestMessage(ParseMethod(work.Method), url);
         if (work.Body is { } body) request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
         foreach (var (name, value) in work.Headers) Add(request, name, value);
 
         AddDefault(request, "User-Agent", "dcron");
-        foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
+        foreach (var (name, value) in GetAttemptHeaders(run)) AddDefault(request, name, value);
         // .NET resends a request without a body if the server closes the connection, which could run the work twice.
         request.Content ??= new ByteArrayContent([]);
         // It also resends while waiting for 100 Continue, and servers do not need this header.
         request.Headers.Remove("Expect");
-        if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);
+        if (url.UserInfo is not "") request.Headers.Authorization ??= CreateBasicAuthHeader(url.UserInfo);
         return request;
     }
 
     /// <summary>The headers that identify the attempt.</summary>
-    public static IEnumerable<(string Name, string Value)> HeadersOf(Run run)
+    public static IEnumerable<(string Name, string Value)> GetAttemptHeaders(Run run)
     {
         var (id, execution) = (run.Attempt.Id, run.Attempt.Id.Execution.ToString());
         yield return ("Idempotency-Key", execution);
         yield return ("X-Dcron-Job", id.Execution.Job.Value);
         yield return ("X-Dcron-Execution-Id", execution);
         yield return ("X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
-        yield return ("X-Dcron-Due-Time", Launch.DueTime(id.Execution));
+        yield return ("X-Dcron-Due-Time", Launch.FormatDueTime(id.Execution));
         if (run.TraceParent is { } trace) yield return ("traceparent", trace);
     }
 
     /// <summary>The job's Host header, or null if it sets none.</summary>
-    public static string? HostOf(HttpRequestMessage request) => request.Headers.NonValidated.TryGetValues("Host", out var host) ? host.ToString() : null;
+    public static string? FindHostHeader(HttpRequestMessage request) => request.Headers.NonValidated.TryGetValues("Host", out var host) ? host.ToString() : null;
 
-    private static Uri Url(string text)
+    private static Uri ParseUrl(string text)
     {
         if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || (url.Scheme != Uri.UriSchemeHttp && url.Scheme != Uri.UriSchemeHttps))
             throw new CannotSendException($"'{text}' is not an absolute http or https URL such as https://example.com/hook");
         return url;
     }
 
-    private static HttpMethod Method(string text)
+    private static HttpMethod ParseMethod(string text)
     {
         try
         {
@@ -83,6 +83,6 @@ internal static class HttpRequests
         if (!request.Headers.NonValidated.Contains(name)) request.Headers.TryAddWithoutValidation(name, value);
     }
 
-    private static AuthenticationHeaderValue Basic(string userInfo) =>
+    private static AuthenticationHeaderValue CreateBasicAuthHeader(string userInfo) =>
         new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(userInfo))));
 }

@@ -23,15 +23,15 @@ public sealed class HttpRunner : IWorkRunner
         HttpRequestMessage? sent = null;
         try
         {
-            using var request = sent = HttpRequests.Of(work, run);
-            run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.HostOf(request));
+            using var request = sent = HttpRequests.Create(work, run);
+            run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.FindHostHeader(request));
             if (work.Remark is { } remark) run.Output.Append(remark + "\n");
-            if (work.Verbose) run.Output.Append(HttpHeads.Of(request, work));
+            if (work.Verbose) run.Output.Append(HttpHeads.FormatRequest(request, work));
             var client = await clients.GetAsync(work.Tls, run, stop);
-            using var response = work.ExpectedStatus.Any(Redirects.Is)
+            using var response = work.ExpectedStatus.Any(Redirects.IsRedirect)
                 ? await client.SendAsync(request, work, run.Clock, stop)
                 : await Redirects.SendAsync(client, request, run, stop);
-            return await JudgeAsync(work, response, run.Output, stop);
+            return await EvaluateResponseAsync(work, response, run.Output, stop);
         }
         catch (CannotSendException fault)
         {
@@ -47,12 +47,12 @@ public sealed class HttpRunner : IWorkRunner
         }
     }
 
-    private static async ValueTask<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
+    private static async ValueTask<RunEnd> EvaluateResponseAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
     {
         var status = (int)response.StatusCode;
         // A verbose job gets the status line and headers in every output file, even a body-only one.
         output.Files?.IsInStatusLine = !work.Verbose;
-        output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.Of(response, work) : "")}\n");
+        output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.FormatResponse(response, work) : "")}\n");
         output.Files?.IsInStatusLine = false;
         var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytes);
         var body = new HttpBody(response.Content, matched is null ? [output] : [output, matched]);
@@ -66,33 +66,33 @@ public sealed class HttpRunner : IWorkRunner
         }
         catch (Exception fault) when (fault is HttpRequestException or IOException)
         {
-            return RunEnd.Failed($"the answer broke off after {body.Length} bytes: {HttpFailures.Innermost(fault)}", status);
+            return RunEnd.Failed($"the answer broke off after {body.Length} bytes: {HttpFailures.InnermostMessage(fault)}", status);
         }
 
-        if (!IsExpected(work, status)) return RunEnd.Failed(Unexpected(work, status) + HttpFailures.Through(ProxyOf(response.RequestMessage)), status);
-        return work.ExpectedBody is { } pattern ? Match(pattern, matched!, status) : RunEnd.Succeeded(status);
+        if (!IsExpected(work, status)) return RunEnd.Failed(DescribeUnexpectedStatus(work, status) + HttpFailures.ProxySuffix(ProxyOf(response.RequestMessage)), status);
+        return work.ExpectedBody is { } pattern ? MatchBody(pattern, matched!, status) : RunEnd.Succeeded(status);
     }
 
-    private static string? ProxyOf(HttpRequestMessage? request) => request?.RequestUri is { } url ? ProxyRules.NameOf(HttpClient.DefaultProxy, url) : null;
+    private static string? ProxyOf(HttpRequestMessage? request) => request?.RequestUri is { } url ? ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) : null;
 
     private static bool IsExpected(HttpWork work, int status) =>
         work.AnyStatus || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));
 
-    private static string Unexpected(HttpWork work, int status)
+    private static string DescribeUnexpectedStatus(HttpWork work, int status)
     {
         var expected = work.ExpectedStatus.IsDefaultOrEmpty
             ? "200 to 299"
             : string.Join(", ", work.ExpectedStatus.Select(s => s.ToString(CultureInfo.InvariantCulture)));
-        var redirects = Redirects.Is(status) ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http" : "";
+        var redirects = Redirects.IsRedirect(status) ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http" : "";
         return $"status {status}, expected {expected}{redirects}";
     }
 
-    private static RunEnd Match(string pattern, OutputBuffer body, int status)
+    private static RunEnd MatchBody(string pattern, OutputBuffer body, int status)
     {
         try
         {
-            if (HttpWork.BodyPattern(pattern).IsMatch(body.ToPlainText())) return RunEnd.Succeeded(status);
-            return RunEnd.Failed($"the body does not match '{pattern}'{(body.Cut > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}", status);
+            if (HttpWork.CompileBodyPattern(pattern).IsMatch(body.ToPlainText())) return RunEnd.Succeeded(status);
+            return RunEnd.Failed($"the body does not match '{pattern}'{(body.OmittedBytes > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}", status);
         }
         catch (RegexMatchTimeoutException fault)
         {

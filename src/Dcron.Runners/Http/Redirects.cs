@@ -9,27 +9,27 @@ internal static class Redirects
 {
     public const int Max = 10;
 
-    public static bool Is(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
+    public static bool IsRedirect(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
 
     /// <summary>Returns the first response that is not a redirect or must not be followed.</summary>
     /// <param name="run">Its output records the dropped headers, and its node's policy must allow each URL.</param>
     public static async Task<HttpResponseMessage> SendAsync(HttpConnections client, HttpRequestMessage request, Run run, CancellationToken stop)
     {
         var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
-        for (var followed = 0; followed < Max && Next(request.RequestUri!, response) is { } next; followed++)
+        for (var followed = 0; followed < Max && FindRedirectTarget(request.RequestUri!, response) is { } next; followed++)
         {
             Redirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
-            run.Rules.Allow.CheckRequest(run.Attempt, next, HttpRequests.HostOf(request));
+            run.Rules.Allow.CheckRequest(run.Attempt, next, HttpRequests.FindHostHeader(request));
             response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
         }
 
         return response;
     }
 
-    private static Uri? Next(Uri from, HttpResponseMessage response)
+    private static Uri? FindRedirectTarget(Uri from, HttpResponseMessage response)
     {
-        if (!Is((int)response.StatusCode) || response.Headers.Location is not { } location) return null;
+        if (!IsRedirect((int)response.StatusCode) || response.Headers.Location is not { } location) return null;
         var next = location.IsAbsoluteUri ? location : new Uri(from, location);
         if (next.Scheme != Uri.UriSchemeHttps && (next.Scheme != Uri.UriSchemeHttp || from.Scheme == Uri.UriSchemeHttps)) return null;
         return next.Fragment is "" && from.Fragment is not "" ? new UriBuilder(next) { Fragment = from.Fragment }.Uri : next;
@@ -37,11 +37,11 @@ internal static class Redirects
 
     private static void Redirect(HttpRequestMessage request, HttpStatusCode status, Uri next, Action<string> note)
     {
-        if (!IsSameServer(request.RequestUri!, next) && LeaveSecrets(request) is { Count: > 0 } left)
+        if (!IsSameServer(request.RequestUri!, next) && RemoveSecretHeaders(request) is { Count: > 0 } left)
             note($"[redirected to {next.Authority}, without the job's headers {string.Join(", ", left)}]\n");
         request.RequestUri = next;
-        var asksAnew = status is HttpStatusCode.SeeOther ? request.Method != HttpMethod.Head : (int)status < 303 && request.Method == HttpMethod.Post;
-        if (!asksAnew) return;
+        var switchesToGet = status is HttpStatusCode.SeeOther ? request.Method != HttpMethod.Head : (int)status < 303 && request.Method == HttpMethod.Post;
+        if (!switchesToGet) return;
         request.Method = HttpMethod.Get;
         request.Content = new ByteArrayContent([]);
     }
@@ -54,7 +54,7 @@ internal static class Redirects
         return a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort;
     }
 
-    private static List<string> LeaveSecrets(HttpRequestMessage request)
+    private static List<string> RemoveSecretHeaders(HttpRequestMessage request)
     {
         var left = request.Headers.NonValidated.Select(h => h.Key).Where(name => !HttpHeads.IsHarmless(name)).ToList();
         foreach (var name in left) request.Headers.Remove(name);

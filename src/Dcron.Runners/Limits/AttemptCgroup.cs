@@ -6,25 +6,25 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     private const long PeriodMicroseconds = 100_000;
 
     /// <summary>Describes the limit that the attempt exceeded, or null if it exceeded none.</summary>
-    public string? Reached
+    public string? ExceededLimit
     {
         get
         {
-            if (Happened("memory.events", "oom")) return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
-            if (Happened("pids.events", "max")) return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
+            if (HasEvent("memory.events", "oom")) return $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory";
+            if (HasEvent("pids.events", "max")) return $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes";
             return null;
         }
     }
 
-    public void Take(int pid)
+    public void CreateAndAttach(int pid)
     {
         Directory.CreateDirectory(folder);
         if (limits.Memory > 0)
         {
             Cgroups.Write(folder, "memory.max", $"{limits.Memory}");
             // Prevent swapping and kill the whole group on OOM, so that a script cannot continue after losing a step. Some kernels lack these files.
-            WriteIfThere("memory.swap.max", "0");
-            WriteIfThere("memory.oom.group", "1");
+            WriteIfExists("memory.swap.max", "0");
+            WriteIfExists("memory.oom.group", "1");
         }
 
         if (limits.CpuPercent > 0) Cgroups.Write(folder, "cpu.max", $"{limits.CpuPercent * PeriodMicroseconds / 100} {PeriodMicroseconds}");
@@ -37,7 +37,7 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
     {
         try
         {
-            WriteIfThere("cgroup.kill", "1");
+            WriteIfExists("cgroup.kill", "1");
         }
         catch (IOException) when (!Directory.Exists(folder))
         {
@@ -47,12 +47,12 @@ public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<st
 
     public void Dispose() => remove(folder);
 
-    private void WriteIfThere(string file, string value)
+    private void WriteIfExists(string file, string value)
     {
         if (File.Exists(Path.Combine(folder, file))) Cgroups.Write(folder, file, value);
     }
 
-    private bool Happened(string file, string what) =>
+    private bool HasEvent(string file, string what) =>
         File.Exists(Path.Combine(folder, file))
         && File.ReadLines(Path.Combine(folder, file)).Any(line => line.Split(' ') is [var name, not "0"] && name == what);
 }

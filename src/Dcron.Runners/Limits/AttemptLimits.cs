@@ -27,7 +27,7 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
         try
         {
             if (folder == "auto")
-                return this with { Cgroups = Cgroups.Open(CgroupDelegation.Require(Cgroups.OfThisProcess()), controllers, isOfThisProcess: true) };
+                return this with { Cgroups = Cgroups.Open(CgroupDelegation.Require(Cgroups.FindCurrent()), controllers, isOfThisProcess: true) };
             if (folder != "off") return this with { Cgroups = Cgroups.Open(folder, controllers) };
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
@@ -42,11 +42,11 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
     }
 
     /// <summary>Returns the memory limit that the node must enforce by monitoring, given the job's own limit.</summary>
-    public long? Watched(long? ofJob) => Memory == 0 || Cgroups is not null || ofJob <= Memory ? ofJob : Memory;
+    public long? GetMonitoredMemoryLimit(long? jobLimit) => Memory == 0 || Cgroups is not null || jobLimit <= Memory ? jobLimit : Memory;
 
     /// <summary>Shell commands that apply the limits before the job's command starts.</summary>
     /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot raise.</param>
-    public IEnumerable<string> Steps(bool keepsLower = false)
+    public IEnumerable<string> GetShellSteps(bool keepsLower = false)
     {
         // Wait for the line that the node sends once the shell is in its cgroup.
         if (Cgroups is not null) yield return "read -r _";

@@ -7,8 +7,8 @@ namespace Dcron.Runners.Limits;
 /// <summary>A cgroup v2 directory that the node manages, with one child cgroup per attempt.</summary>
 public sealed class Cgroups
 {
-    private const string NodesOwn = "dcrond", AttemptPrefix = "attempt-";
-    private const int TriesAtOnce = 4;
+    private const string NodeCgroupName = "dcrond", AttemptPrefix = "attempt-";
+    private const int MaxRemovalsPerCall = 4;
 
     private readonly string folder;
 
@@ -23,10 +23,10 @@ public sealed class Cgroups
     public bool IsOfThisProcess { get; init; }
 
     /// <summary>Wraps a cgroup that the node has already opened, for use in a shim.</summary>
-    public static Cgroups In(string folder) => new(folder);
+    public static Cgroups FromOpenedFolder(string folder) => new(folder);
 
     /// <exception cref="IOException"/>
-    public static string OfThisProcess() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
+    public static string FindCurrent() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
 
     /// <param name="memberships">The lines of /proc/self/cgroup.</param>
     /// <exception cref="IOException"/>
@@ -34,7 +34,7 @@ public sealed class Cgroups
     {
         var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal)) ?? throw new IOException("cgroup v2 is missing");
         var own = "/sys/fs/cgroup" + line[3..].TrimEnd('/');
-        return Path.GetFileName(own) == NodesOwn ? own[..own.LastIndexOf('/')] : own;
+        return Path.GetFileName(own) == NodeCgroupName ? own[..own.LastIndexOf('/')] : own;
     }
 
     /// <exception cref="IOException"/>
@@ -48,8 +48,8 @@ public sealed class Cgroups
 
         // A cgroup with child cgroups must not contain processes. One with unrelated processes, such as a login session's, must be left alone.
         var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
-        if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} contains unrelated processes");
-        foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodesOwn)).FullName, "cgroup.procs", $"{pid}");
+        if (!inside.TrueForAll(IsInNodeProcessTree)) throw new IOException($"{folder} contains unrelated processes");
+        foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodeCgroupName)).FullName, "cgroup.procs", $"{pid}");
         var cgroups = new Cgroups(folder) { IsOfThisProcess = isOfThisProcess };
         cgroups.EnableControllers(controllers);
         return cgroups;
@@ -70,7 +70,7 @@ public sealed class Cgroups
         try
         {
             EnableControllers(limits.Controllers);
-            cgroup.Take(pid);
+            cgroup.CreateAndAttach(pid);
             return cgroup;
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
@@ -89,7 +89,7 @@ public sealed class Cgroups
     }
 
     // Commands are grandchildren of the node, and may be running when a reload turns limits on.
-    private static bool IsOurs(int pid)
+    private static bool IsInNodeProcessTree(int pid)
     {
         while (pid > 1 && pid != Environment.ProcessId)
         {
@@ -103,7 +103,7 @@ public sealed class Cgroups
     private void Remove(string cgroup)
     {
         ended.Enqueue(cgroup);
-        for (var left = Math.Min(ended.Count, TriesAtOnce); left > 0 && ended.TryDequeue(out var next); left--)
+        for (var left = Math.Min(ended.Count, MaxRemovalsPerCall); left > 0 && ended.TryDequeue(out var next); left--)
         {
             try
             {

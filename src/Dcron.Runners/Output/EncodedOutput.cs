@@ -21,7 +21,7 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
 
     private SecretMask? MaskIfDecoding => Console is null && decoder is null ? null : Mask;
 
-    public void Append(ReadOnlySpan<byte> bytes) => Convert(MaskIfDecoding is { } mask ? mask.Pass(bytes) : bytes);
+    public void Append(ReadOnlySpan<byte> bytes) => Convert(MaskIfDecoding is { } mask ? mask.Process(bytes) : bytes);
 
     private void Convert(ReadOnlySpan<byte> bytes)
     {
@@ -33,7 +33,7 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// <summary>Flushes at the end of the output. An incomplete last character becomes a replacement character.</summary>
     public void End()
     {
-        if (MaskIfDecoding is { } mask) Convert(mask.End());
+        if (MaskIfDecoding is { } mask) Convert(mask.Flush());
         if (Console is not null) Add(Console.Read([], isLast: true));
         else if (decoder is not null) Decode([], flush: true);
         Lines?.End();

@@ -9,19 +9,19 @@ namespace Dcron.Runners.Output;
 internal sealed class MarkedLines(OutputBuffer output, string mark)
 {
     // Bounds memory use for output without line breaks.
-    private const int LongestHeld = 64 * 1024;
+    private const int MaxLineBytes = 64 * 1024;
 
-    private readonly byte[] beginning = Encoding.UTF8.GetBytes(mark);
+    private readonly byte[] prefix = Encoding.UTF8.GetBytes(mark);
     private readonly ArrayBufferWriter<byte> line = new();
 
     // Mask here, because the buffer's mask would miss a secret that is split by prefixes or by lines of the other stream.
     private readonly SecretMask? mask = output.NewMask();
 
-    public void Append(ReadOnlySpan<byte> utf8) => Split(mask is null ? utf8 : mask.Pass(utf8));
+    public void Append(ReadOnlySpan<byte> utf8) => Split(mask is null ? utf8 : mask.Process(utf8));
 
     public void End()
     {
-        if (mask is not null) Split(mask.End());
+        if (mask is not null) Split(mask.Flush());
         if (line.WrittenCount > 0) Split("\n"u8);
     }
 
@@ -29,7 +29,7 @@ internal sealed class MarkedLines(OutputBuffer output, string mark)
     {
         while (!bytes.IsEmpty)
         {
-            if (line.WrittenCount >= LongestHeld && bytes[0] != '\n')
+            if (line.WrittenCount >= MaxLineBytes && bytes[0] != '\n')
             {
                 var ofLastCharacter = bytes.Length - Utf8Edges.TrimStart(bytes).Length;
                 line.Write(bytes[..ofLastCharacter]);
@@ -39,7 +39,7 @@ internal sealed class MarkedLines(OutputBuffer output, string mark)
             }
 
             var end = bytes.IndexOf((byte)'\n') + 1;
-            if (line.WrittenCount == 0) line.Write(beginning);
+            if (line.WrittenCount == 0) line.Write(prefix);
             line.Write(end == 0 ? bytes : bytes[..end]);
             if (end == 0) return;
             output.Append(line.WrittenSpan);

@@ -13,7 +13,7 @@ public sealed class OutputBuffer
     private static readonly SearchValues<char> Unprintable =
         SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => Printable(c) != c)]);
 
-    private Kept? kept;
+    private HeadAndTailStorage? kept;
     private volatile SecretMask? mask;
 
     /// <param name="capacity">Bytes kept, half of them for the head; 0 keeps nothing.</param>
@@ -30,7 +30,7 @@ public sealed class OutputBuffer
     public long Written => this.kept?.Written ?? 0;
 
     /// <summary>Bytes omitted between the head and the tail.</summary>
-    public long Cut => this.kept?.Cut ?? 0;
+    public long OmittedBytes => this.kept?.OmittedBytes ?? 0;
 
     /// <summary>Files that receive the complete masked output, or null if this process writes none.</summary>
     public OutputFiles? Files { get; private set; }
@@ -38,7 +38,7 @@ public sealed class OutputBuffer
     /// <summary>Receives the same bytes as <see cref="Files"/> while it is set.</summary>
     internal OutputSpool? Spool { get; set; }
 
-    /// <summary>Call this before the first write. Writers must then await <see cref="OutputFiles.RoomAsync"/> between chunks.</summary>
+    /// <summary>Call this before the first write. Writers must then await <see cref="OutputFiles.WaitForSpaceAsync"/> between chunks.</summary>
     internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
         if (files.Count > 0) Files = new OutputFiles(files, clock);
@@ -46,44 +46,44 @@ public sealed class OutputBuffer
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (mask is not { } masking) Keep(bytes);
-        else lock (masking) Keep(masking.Pass(bytes));
+        if (mask is not { } masking) Store(bytes);
+        else lock (masking) Store(masking.Process(bytes));
     }
 
     /// <summary>Masks later writes before they are stored, so that neither reading nor truncation can expose part of a secret.</summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
     /// <summary>Returns a separate mask for a writer that transforms its output, or null if nothing is masked.</summary>
-    internal SecretMask? NewMask() => mask?.Anew();
+    internal SecretMask? NewMask() => mask?.CreateForNewStream();
 
     /// <summary>Flushes the mask after the last write.</summary>
     internal void EndMasking()
     {
         if (mask is not { } masking) return;
-        lock (masking) Keep(masking.End());
+        lock (masking) Store(masking.Flush());
         mask = null;
     }
 
-    private void Keep(ReadOnlySpan<byte> bytes)
+    private void Store(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty) return;
-        Storage().Append(bytes);
+        GetOrCreateStorage().Append(bytes);
         Files?.Append(bytes);
         Spool?.Append(bytes);
     }
 
-    private Kept Storage()
+    private HeadAndTailStorage GetOrCreateStorage()
     {
         if (Volatile.Read(ref this.kept) is { } existing) return existing;
-        var fresh = new Kept(Capacity);
+        var fresh = new HeadAndTailStorage(Capacity);
         return Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
     }
 
     /// <summary>Returns the head and tail chunks that a replica lacks if it has everything before this offset.</summary>
-    internal IReadOnlyList<(long Offset, byte[] Bytes)> Since(long offset) => Volatile.Read(ref this.kept)?.Since(offset) ?? [];
+    internal IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset) => Volatile.Read(ref this.kept)?.GetChunksSince(offset) ?? [];
 
-    /// <summary>Appends an already masked chunk from <see cref="Since"/> of a buffer with the same capacity.</summary>
-    internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => Storage().AppendAt(offset, bytes);
+    /// <summary>Appends an already masked chunk from <see cref="GetChunksSince"/> of a buffer with the same capacity.</summary>
+    internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => GetOrCreateStorage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
@@ -94,26 +94,26 @@ public sealed class OutputBuffer
     public string ToPlainText() => this.kept?.ToText() ?? "";
 
     /// <summary>Returns the retained output from this offset, or null if there is none yet.</summary>
-    /// <param name="most">Maximum number of bytes. Must be at least 4.</param>
+    /// <param name="maxBytes">Maximum number of bytes. Must be at least 4.</param>
     /// <param name="ended">Whether the output is complete, so that an incomplete last character is included.</param>
-    public OutputPart? Read(long offset, int most, bool ended) => Volatile.Read(ref this.kept)?.Read(offset, most, ended);
+    public OutputPart? Read(long offset, int maxBytes, bool ended) => Volatile.Read(ref this.kept)?.Read(offset, maxBytes, ended);
 
     /// <summary>One array that holds the head, followed by a ring buffer for the tail. It is contiguous until the ring wraps.</summary>
-    private sealed class Kept(int capacity)
+    private sealed class HeadAndTailStorage(int capacity)
     {
         private readonly Lock gate = new();
         private readonly int head = capacity / 2;
         private byte[] bytes = [];
         private long written;
 
-        private int Ring => capacity - this.head;
+        private int RingSize => capacity - this.head;
 
         public long Written
         {
             get { lock (gate) return written; }
         }
 
-        public long Cut
+        public long OmittedBytes
         {
             get { lock (gate) return written <= capacity ? 0 : written - HeadBytes().Length - TailBytes().Length; }
         }
@@ -123,17 +123,17 @@ public sealed class OutputBuffer
             lock (gate)
             {
                 Grow(bytes.Length);
-                if (written < this.head) Take(ref bytes, (int)Math.Min(this.head - written, bytes.Length), (int)written);
-                if (bytes.Length > Ring)
+                if (written < this.head) CopyIn(ref bytes, (int)Math.Min(this.head - written, bytes.Length), (int)written);
+                if (bytes.Length > RingSize)
                 {
-                    written += bytes.Length - Ring;
-                    bytes = bytes[^Ring..];
+                    written += bytes.Length - RingSize;
+                    bytes = bytes[^RingSize..];
                 }
 
                 while (!bytes.IsEmpty)
                 {
-                    var at = (int)((written - this.head) % Ring);
-                    Take(ref bytes, Math.Min(Ring - at, bytes.Length), this.head + at);
+                    var at = (int)((written - this.head) % RingSize);
+                    CopyIn(ref bytes, Math.Min(RingSize - at, bytes.Length), this.head + at);
                 }
             }
         }
@@ -148,14 +148,14 @@ public sealed class OutputBuffer
             }
         }
 
-        public IReadOnlyList<(long Offset, byte[] Bytes)> Since(long offset)
+        public IReadOnlyList<(long Offset, byte[] Bytes)> GetChunksSince(long offset)
         {
             lock (gate)
             {
                 if (offset >= written) return [];
-                var from = Math.Max(offset, written - Ring);
+                var from = Math.Max(offset, written - RingSize);
                 if (from <= Math.Max(offset, this.head)) return [(offset, Copy(offset, (int)(written - offset)).ToArray())];
-                var tail = (from, Copy(from, Ring).ToArray());
+                var tail = (from, Copy(from, RingSize).ToArray());
                 return offset < this.head ? [(offset, Copy(offset, (int)(this.head - offset)).ToArray()), tail] : [tail];
             }
         }
@@ -168,11 +168,11 @@ public sealed class OutputBuffer
                 var head = HeadBytes();
                 var tail = TailBytes();
                 var cut = written - head.Length - tail.Length;
-                return $"{Encoding.UTF8.GetString(head)}{RecordedOutput.CutLine(cut)}{Encoding.UTF8.GetString(tail)}";
+                return $"{Encoding.UTF8.GetString(head)}{RecordedOutput.FormatTruncationMarker(cut)}{Encoding.UTF8.GetString(tail)}";
             }
         }
 
-        public OutputPart? Read(long offset, int most, bool ended)
+        public OutputPart? Read(long offset, int maxBytes, bool ended)
         {
             lock (gate)
             {
@@ -180,7 +180,7 @@ public sealed class OutputBuffer
                 var headEnd = isCut ? HeadBytes().Length : written;
                 var inHead = offset < headEnd;
                 var from = inHead ? offset : Math.Max(offset, isCut ? TailStart() : written);
-                var bytes = Copy(from, (int)Math.Min(most, (inHead ? headEnd : written) - from));
+                var bytes = Copy(from, (int)Math.Min(maxBytes, (inHead ? headEnd : written) - from));
                 var whole = ended && from + bytes.Length == written ? bytes : Utf8Edges.TrimEnd(bytes);
                 return whole.IsEmpty ? null : new OutputPart(from, Printable(Encoding.UTF8.GetString(whole)), from + whole.Length, from - offset);
             }
@@ -188,8 +188,8 @@ public sealed class OutputBuffer
 
         private long TailStart()
         {
-            var edge = Copy(written - Ring, Math.Min(3, Ring));
-            return written - Ring + edge.Length - Utf8Edges.TrimStart(edge).Length;
+            var edge = Copy(written - RingSize, Math.Min(3, RingSize));
+            return written - RingSize + edge.Length - Utf8Edges.TrimStart(edge).Length;
         }
 
         private ReadOnlySpan<byte> Copy(long from, int count)
@@ -197,11 +197,11 @@ public sealed class OutputBuffer
             if (count <= 0) return [];
             if (from + count <= this.head || written <= capacity) return this.bytes.AsSpan((int)from, count);
             var copy = new byte[count];
-            for (var i = 0; i < count; i++) copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % Ring];
+            for (var i = 0; i < count; i++) copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % RingSize];
             return copy;
         }
 
-        private void Take(ref ReadOnlySpan<byte> bytes, int count, int to)
+        private void CopyIn(ref ReadOnlySpan<byte> bytes, int count, int to)
         {
             bytes[..count].CopyTo(this.bytes.AsSpan(to));
             bytes = bytes[count..];
@@ -219,12 +219,12 @@ public sealed class OutputBuffer
 
         private ReadOnlySpan<byte> TailBytes()
         {
-            if (Ring == 0) return [];
-            var oldest = (int)((written - this.head) % Ring);
+            if (RingSize == 0) return [];
+            var oldest = (int)((written - this.head) % RingSize);
             var ring = this.bytes.AsSpan(this.head);
-            var tail = new byte[Ring];
+            var tail = new byte[RingSize];
             ring[oldest..].CopyTo(tail);
-            ring[..oldest].CopyTo(tail.AsSpan(Ring - oldest));
+            ring[..oldest].CopyTo(tail.AsSpan(RingSize - oldest));
             return Utf8Edges.TrimStart(tail);
         }
     }

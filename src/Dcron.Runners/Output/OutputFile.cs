@@ -36,10 +36,10 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
 
     /// <summary>Blocks on the file system and the account database.</summary>
     /// <exception cref="NotAllowedException"/>
-    public static OutputFile Of(ArmedAttempt attempt, OutputCopy copy, ExecutionPolicy allow)
+    public static OutputFile ForAttempt(ArmedAttempt attempt, OutputCopy copy, ExecutionPolicy allow)
     {
         var folder = Path.GetFullPath(copy.Folder!);
-        var real = RealPath.Of(folder);
+        var real = RealPath.Resolve(folder);
         allow.CheckOutputFolder(attempt, real);
         var name = string.Concat(attempt.Id.ToString().Replace('/', '.').Split(Path.GetInvalidFileNameChars()));
         return new OutputFile(attempt.Id.Execution.Job, copy.Folder!, Path.Combine(folder, name + ".log"), real)
@@ -52,16 +52,16 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
         };
     }
 
-    /// <inheritdoc cref="Of"/>
-    internal static IReadOnlyList<OutputFile> AllOf(ArmedAttempt attempt, ExecutionPolicy allow) =>
-        [.. attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File).Select(copy => Of(attempt, copy, allow))];
+    /// <inheritdoc cref="ForAttempt"/>
+    internal static IReadOnlyList<OutputFile> AllForAttempt(ArmedAttempt attempt, ExecutionPolicy allow) =>
+        [.. attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File).Select(copy => ForAttempt(attempt, copy, allow))];
 
     /// <summary>Blocks on the file system.</summary>
     /// <param name="path">Either <see cref="FullPath"/> or <see cref="PartPath"/>.</param>
     internal FileStream Create(string path)
     {
         var folder = Path.GetDirectoryName(path)!;
-        if (RealPath.Of(folder) != RealFolder) throw FolderReplaced();
+        if (RealPath.Resolve(folder) != RealFolder) throw FolderReplaced();
         Directory.CreateDirectory(folder);
         // A job can predict this name and may have planted a symbolic link there.
         File.Delete(path);
@@ -88,7 +88,7 @@ public sealed record OutputFile(JobId Job, string Folder, string FullPath, strin
 
     /// <summary>Whether the open file has this name in the checked directory. Ignores case, as some file systems do.</summary>
     internal bool IsAt(string path, FileStream stream) => File.Exists(path)
-        && (SmallFile.PathOf(stream.SafeFileHandle) is not { } real
+        && (SmallFile.GetRealPath(stream.SafeFileHandle) is not { } real
             || real.Equals(Path.Combine(RealFolder, Path.GetFileName(path)), StringComparison.OrdinalIgnoreCase));
 
     private IOException FolderReplaced() => new($"the folder is no longer '{RealFolder}', which the execution policy allowed");

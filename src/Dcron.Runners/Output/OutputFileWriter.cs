@@ -7,19 +7,19 @@ namespace Dcron.Runners.Output;
 
 /// <summary>
 /// Streams output to one file, as the same printable text that the history keeps. Only <see cref="BlockingCalls"/> touch the file system,
-/// so no caller blocks. A slow disk applies backpressure through <see cref="RoomAsync"/>; a hung or full one ends the copy. Thread-safe.
+/// so no caller blocks. A slow disk applies backpressure through <see cref="WaitForSpaceAsync"/>; a hung or full one ends the copy. Thread-safe.
 /// </summary>
 internal sealed class OutputFileWriter
 {
     /// <summary>How long the work, or its result, waits for the file system.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan FileSystemTimeout = TimeSpan.FromSeconds(10);
 
     private const int MaxPending = 128 * 1024;
 
     // More than the pipes of a command can hold.
     private const int MaxPendingAfterExit = 4 * 1024 * 1024;
 
-    private const int Slice = 16 * 1024 - 4;
+    private const int SliceBytes = 16 * 1024 - 4;
 
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
@@ -42,7 +42,7 @@ internal sealed class OutputFileWriter
 
     public OutputFile File { get; }
 
-    private static string NoResponse => $"the file system did not respond within {Patience.TotalSeconds:0} s";
+    private static string NoResponse => $"the file system did not respond within {FileSystemTimeout.TotalSeconds:0} s";
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -55,7 +55,7 @@ internal sealed class OutputFileWriter
     }
 
     /// <summary>Completes when more may be appended: the disk has caught up, or the copy has ended.</summary>
-    public Task RoomAsync()
+    public Task WaitForSpaceAsync()
     {
         lock (gate)
         {
@@ -66,7 +66,7 @@ internal sealed class OutputFileWriter
     }
 
     /// <summary>Raises the buffer limit for the output left in an exited command's pipes, which are read only briefly.</summary>
-    public void ExpectRest()
+    public void PrepareForFinalOutput()
     {
         lock (gate)
         {
@@ -85,7 +85,7 @@ internal sealed class OutputFileWriter
             Signal(ref arrived);
         }
 
-        await failure.Task.WaitCountedAsync(Patience, clock).WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await failure.Task.WaitCountedAsync(FileSystemTimeout, clock).WaitAsync(hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!hurry.IsCancellationRequested) End(NoResponse);
         else if (!await failure.Task.EndsWithinAsync(BlockingCalls.Grace, clock, hurry)) End("the file system did not respond in time");
         return await failure.Task;
@@ -93,7 +93,7 @@ internal sealed class OutputFileWriter
 
     private async Task WaitOrGiveUpAsync(Task caughtUp)
     {
-        await caughtUp.WaitCountedAsync(Patience, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await caughtUp.WaitCountedAsync(FileSystemTimeout, clock).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (!caughtUp.IsCompleted) End(NoResponse);
     }
 
@@ -165,13 +165,13 @@ internal sealed class OutputFileWriter
 
     private void Publish()
     {
-        if (!File.IsAt(path, stream!)) WriteAgain();
+        if (!File.IsAt(path, stream!)) RecreateFile();
         stream!.Dispose();
         if (path != File.FullPath) System.IO.File.Move(path, File.FullPath, overwrite: true);
     }
 
     // The file was moved or deleted, for example by a script that collects finished files. Recreate it from the open handle.
-    private void WriteAgain()
+    private void RecreateFile()
     {
         using var removed = stream!;
         var (length, buffer) = (removed.Position, new byte[MaxPending]);
@@ -188,7 +188,7 @@ internal sealed class OutputFileWriter
 
     private void Write(ReadOnlySpan<byte> bytes)
     {
-        for (var at = 0; at < bytes.Length; at += Slice) WriteSlice(bytes.Slice(at, Math.Min(Slice, bytes.Length - at)), isLast: false);
+        for (var at = 0; at < bytes.Length; at += SliceBytes) WriteSlice(bytes.Slice(at, Math.Min(SliceBytes, bytes.Length - at)), isLast: false);
     }
 
     private void WriteSlice(ReadOnlySpan<byte> bytes, bool isLast)

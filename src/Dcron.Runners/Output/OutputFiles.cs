@@ -43,9 +43,9 @@ public sealed class OutputFiles
             if (!(IsInStatusLine && writer.File.BodyOnly)) writer.Append(masked);
     }
 
-    /// <inheritdoc cref="OutputFileWriter.RoomAsync"/>
-    internal Task RoomAsync() => writers is [var only] ? only.RoomAsync() : Task.WhenAll(writers.Select(writer => writer.RoomAsync()));
+    /// <inheritdoc cref="OutputFileWriter.WaitForSpaceAsync"/>
+    internal Task WaitForSpaceAsync() => writers is [var only] ? only.WaitForSpaceAsync() : Task.WhenAll(writers.Select(writer => writer.WaitForSpaceAsync()));
 
-    /// <inheritdoc cref="OutputFileWriter.ExpectRest"/>
-    internal void ExpectRest() => Array.ForEach(writers, writer => writer.ExpectRest());
+    /// <inheritdoc cref="OutputFileWriter.PrepareForFinalOutput"/>
+    internal void PrepareForFinalOutput() => Array.ForEach(writers, writer => writer.PrepareForFinalOutput());
 }

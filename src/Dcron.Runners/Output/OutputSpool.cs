@@ -7,13 +7,13 @@ namespace Dcron.Runners.Output;
 /// <param name="limit">Maximum bytes, or 0 for no limit.</param>
 internal sealed class OutputSpool(long limit) : IDisposable
 {
-    private const int InMemory = 256 * 1024;
+    private const int MaxBytesInMemory = 256 * 1024;
 
     private readonly Lock gate = new();
     private readonly MemoryStream head = new();
-    private FileStream? rest;
+    private FileStream? overflow;
     private long length;
-    private string? whyCut;
+    private string? truncationReason;
 
     public bool IsEmpty => length == 0;
 
@@ -21,22 +21,22 @@ internal sealed class OutputSpool(long limit) : IDisposable
     {
         lock (gate)
         {
-            if (whyCut is not null) return;
+            if (truncationReason is not null) return;
             if (limit > 0 && length + bytes.Length > limit)
             {
                 bytes = bytes[..(int)(limit - length)];
-                whyCut = $"cut at {ByteSizeText.Format(limit)} by {OutputFile.LimitKey}";
+                truncationReason = $"cut at {ByteSizeText.Format(limit)} by {OutputFile.LimitKey}";
             }
 
             length += bytes.Length;
             try
             {
-                if (length <= InMemory) head.Write(bytes);
-                else (rest ??= CreateFile()).Write(bytes);
+                if (length <= MaxBytesInMemory) head.Write(bytes);
+                else (overflow ??= CreateFile()).Write(bytes);
             }
             catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
             {
-                whyCut = $"cut, because a temporary file could not be written: {fault.Message}";
+                truncationReason = $"cut, because a temporary file could not be written: {fault.Message}";
             }
         }
     }
@@ -44,16 +44,16 @@ internal sealed class OutputSpool(long limit) : IDisposable
     /// <summary>Call this after the last <see cref="Append"/>.</summary>
     public async Task CopyToAsync(Stream to, CancellationToken cancel)
     {
-        foreach (var part in new Stream?[] { head, rest }.OfType<Stream>())
+        foreach (var part in new Stream?[] { head, overflow }.OfType<Stream>())
         {
             part.Position = 0;
             await part.CopyToAsync(to, cancel);
         }
 
-        if (whyCut is not null) await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {whyCut} ...]\n"), cancel);
+        if (truncationReason is not null) await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {truncationReason} ...]\n"), cancel);
     }
 
-    public void Dispose() => rest?.Dispose();
+    public void Dispose() => overflow?.Dispose();
 
     private static FileStream CreateFile()
     {

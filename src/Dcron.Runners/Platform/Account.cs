@@ -8,7 +8,7 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
 {
     public static bool NodeIsRoot => LibC.geteuid() == 0;
 
-    public bool IsNodesOwn => Uid == LibC.geteuid();
+    public bool IsNodeUser => Uid == LibC.geteuid();
 
     /// <exception cref="CannotStartException">The lookup itself failed.</exception>
     /// <returns>Null if the user does not exist.</returns>
@@ -19,12 +19,12 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
 
     /// <summary>The account that the node runs as, or null if its UID has no entry, as in some containers.</summary>
     /// <exception cref="CannotStartException">The lookup itself failed.</exception>
-    public static Account? FindNodesOwn() => Find(null, LibC.geteuid());
+    public static Account? FindNodeUser() => Find(null, LibC.geteuid());
 
     /// <summary>Parses a struct passwd.</summary>
     /// <param name="name">The name that was looked up, or null for a lookup by UID.</param>
     public static Account Read(ReadOnlySpan<byte> entry, string? name, Unix unix) =>
-        new(name ?? Text(entry), BitConverter.ToUInt32(entry[16..]), BitConverter.ToUInt32(entry[20..]), Text(entry[unix.HomeOffset..]));
+        new(name ?? ReadString(entry), BitConverter.ToUInt32(entry[16..]), BitConverter.ToUInt32(entry[20..]), ReadString(entry[unix.HomeOffset..]));
 
     // Looks up by name, or by UID if the name is null.
     private static unsafe Account? Find(string? name, uint uid)
@@ -51,5 +51,5 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
         }
     }
 
-    private static string Text(ReadOnlySpan<byte> field) => Marshal.PtrToStringUTF8(MemoryMarshal.Read<nint>(field)) ?? "";
+    private static string ReadString(ReadOnlySpan<byte> field) => Marshal.PtrToStringUTF8(MemoryMarshal.Read<nint>(field)) ?? "";
 }

@@ -65,15 +65,15 @@ public static class BlockingCalls
             }
         }
 
-        new Thread(Serve) { IsBackground = true, Name = "dcron set-up" }.UnsafeStart();
+        new Thread(RunWorker) { IsBackground = true, Name = "dcron set-up" }.UnsafeStart();
     }
 
-    private static void Serve()
+    private static void RunWorker()
     {
-        while (Next() is { } call) call();
+        while (WaitForNextCall() is { } call) call();
     }
 
-    private static Action? Next()
+    private static Action? WaitForNextCall()
     {
         lock (Waiting)
         {

@@ -16,7 +16,7 @@ public sealed partial class BootClock : IBootClock
     {
         get
         {
-            if (OperatingSystem.IsLinux()) return Linux();
+            if (OperatingSystem.IsLinux()) return ReadLinuxBootTime();
             if (OperatingSystem.IsMacOS()) return (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000);
             if (OperatingSystem.IsWindows()) return (long)GetTickCount64();
             throw new PlatformNotSupportedException("This operating system has no supported clock that keeps counting during suspend.");
@@ -26,7 +26,7 @@ public sealed partial class BootClock : IBootClock
     private const int LinuxBootTime = 7;
     private const int MacMonotonicRaw = 4; // mach_continuous_time
 
-    private static long Linux()
+    private static long ReadLinuxBootTime()
     {
         if (clock_gettime(LinuxBootTime, out var time) != 0)
             throw new PlatformNotSupportedException("This kernel has no CLOCK_BOOTTIME; Dcron needs Linux 2.6.39 or later.");

@@ -8,7 +8,7 @@ namespace Dcron.Runners.Platform;
 internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();
-    private byte[] begun = [];
+    private byte[] partialCharacter = [];
     private char[] text = [];
     private bool isInCodePage;
 
@@ -18,16 +18,16 @@ internal sealed class ConsoleText(Encoding codePage)
     /// <summary>Converts the next chunk, which may end mid-character, to UTF-8.</summary>
     public byte[] Read(ReadOnlySpan<byte> piece, bool isLast)
     {
-        ReadOnlySpan<byte> rest = [.. begun, .. piece];
+        ReadOnlySpan<byte> rest = [.. partialCharacter, .. piece];
         var utf8 = new List<byte>(rest.Length);
         if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length) text = new char[most];
-        for (begun = []; !rest.IsEmpty;)
+        for (partialCharacter = []; !rest.IsEmpty;)
         {
             var line = rest.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;
             rest = rest[line.Length..];
             isInCodePage |= Utf8.ToUtf16(line, text, out var whole, out _, replaceInvalidSequences: false, isLast) == OperationStatus.InvalidData;
             utf8.AddRange(isInCodePage ? Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(line, text, isLast)) : line[..whole]);
-            if (!isInCodePage) begun = line[whole..].ToArray();
+            if (!isInCodePage) partialCharacter = line[whole..].ToArray();
             if (line[^1] == '\n') isInCodePage = false;
         }
 

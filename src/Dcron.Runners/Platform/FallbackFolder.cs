@@ -23,7 +23,7 @@ public sealed class FallbackFolder(string folder)
     {
         lock (Gate)
         {
-            if (!hasSearched || (found is not null && !IsOwn(found))) (found, hasSearched) = (Search(), true);
+            if (!hasSearched || (found is not null && !IsPrivateToNode(found))) (found, hasSearched) = (Search(), true);
             return found;
         }
     }
@@ -42,8 +42,8 @@ public sealed class FallbackFolder(string folder)
     }
 
     /// <summary>Returns the path of a file's newest version: the original or its fallback copy.</summary>
-    public string Latest(string path) =>
-        CopyOf(path) is { } copy && File.Exists(copy) && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path) ? copy : path;
+    public string GetLatestPath(string path) =>
+        FindCopyPath(path) is { } copy && File.Exists(copy) && File.GetLastWriteTimeUtc(copy) >= File.GetLastWriteTimeUtc(path) ? copy : path;
 
     /// <summary>Writes a file, or a fallback copy if that fails.</summary>
     /// <param name="write">Replaces the file at the given path.</param>
@@ -61,7 +61,7 @@ public sealed class FallbackFolder(string folder)
             return e.Message;
         }
 
-        if (CopyOf(path) is { } copy) File.Delete(copy);
+        if (FindCopyPath(path) is { } copy) File.Delete(copy);
         return null;
     }
 
@@ -104,17 +104,17 @@ public sealed class FallbackFolder(string folder)
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // An outdated copy must not be mistaken for the latest version.
-            if (CopyOf(path) is { } copy) File.Delete(copy);
+            if (FindCopyPath(path) is { } copy) File.Delete(copy);
             throw new IOException($"{cause.Message.TrimEnd('.')}. A copy in {Parent} failed too: {e.Message}", cause);
         }
     }
 
-    private string? CopyOf(string path) => Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
+    private string? FindCopyPath(string path) => Find() is { } directory ? Path.Join(directory, Path.GetFileName(path)) : null;
 
     private string? Search() => Directory.Exists(Parent)
-        ? Directory.EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true }).FirstOrDefault(IsOwn)
+        ? Directory.EnumerateDirectories(Parent, prefix + "*", new EnumerationOptions { IgnoreInaccessible = true }).FirstOrDefault(IsPrivateToNode)
         : null;
 
-    private static bool IsOwn(string path) =>
-        FileStatus.Of(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status && status.Owner == LibC.geteuid();
+    private static bool IsPrivateToNode(string path) =>
+        FileStatus.ForPath(path, followLinks: false) is { IsDirectory: true, Permissions: OwnerOnly } status && status.Owner == LibC.geteuid();
 }

@@ -22,7 +22,7 @@ public sealed partial record FileStatus(long Device, long Inode, int Mode, int L
 
     /// <summary>Returns null if the file does not exist.</summary>
     /// <exception cref="IOException"/>
-    public static FileStatus? Of(string path, bool followLinks = true)
+    public static FileStatus? ForPath(string path, bool followLinks = true)
     {
         const int notADirectory = 20; // ENOTDIR
         var (here, noFollow) = OperatingSystem.IsMacOS() ? (-2, 0x20) : (-100, 0x100); // AT_FDCWD, AT_SYMLINK_NOFOLLOW
@@ -35,7 +35,7 @@ public sealed partial record FileStatus(long Device, long Inode, int Mode, int L
     }
 
     /// <exception cref="IOException"/>
-    public static FileStatus Of(SafeFileHandle file)
+    public static FileStatus ForHandle(SafeFileHandle file)
     {
         const int emptyPath = 0x1000; // AT_EMPTY_PATH
         var handle = (int)file.DangerousGetHandle();

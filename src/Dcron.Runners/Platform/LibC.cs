@@ -162,13 +162,13 @@ public static unsafe partial class LibC
     }
 
     /// <summary>Returns the pid of any exited child that is not yet reaped, or 0. On macOS it may be a suspended child.</summary>
-    public static int AnyEnded() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
+    public static int FindExitedChild() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
 
     /// <summary>Whether the child has exited. It is not reaped, so its pid and group id cannot be reused.</summary>
-    public static bool HasEnded(int pid) => IsEnd(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
+    public static bool HasEnded(int pid) => IsExit(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
 
     /// <summary>Whether a siginfo_t reports an exit. macOS also reports suspended children, even if they were not requested.</summary>
-    public static bool IsEnd(ReadOnlySpan<byte> info)
+    public static bool IsExit(ReadOnlySpan<byte> info)
     {
         const int codeOffset = 8, exited = 1, killed = 2, dumped = 3; // si_code, CLD_*
         return BitConverter.ToInt32(info[codeOffset..]) is exited or killed or dumped;

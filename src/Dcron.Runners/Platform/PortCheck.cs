@@ -15,7 +15,7 @@ public static class PortCheck
         return null;
     }
 
-    public static void Try(IPEndPoint endpoint, string what, string portKey, string hostKey)
+    public static void EnsureBindable(IPEndPoint endpoint, string what, string portKey, string hostKey)
     {
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -34,7 +34,7 @@ public static class PortCheck
         }
     }
 
-    public static IPAddress RemotingAddress(string host)
+    public static IPAddress ResolveRemotingAddress(string host)
     {
         if (IPAddress.TryParse(host, out var address)) return address;
         try

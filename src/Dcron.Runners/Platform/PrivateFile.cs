@@ -5,7 +5,7 @@ namespace Dcron.Runners.Platform;
 /// <summary>Files and directories that only the node's account can access, plus SYSTEM and the administrators on Windows.</summary>
 public static class PrivateFile
 {
-    private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Replaces the file atomically and durably, so that it is never partly written, even after a power failure.</summary>
     public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
@@ -13,14 +13,14 @@ public static class PrivateFile
     /// <inheritdoc cref="Write(string, string)"/>
     public static void Write(string path, byte[] content)
     {
-        var beside = path + ".new";
-        using (var file = Create(beside))
+        var temporaryPath = path + ".new";
+        using (var file = Create(temporaryPath))
         {
             file.Write(content);
             file.Flush(flushToDisk: true);
         }
 
-        File.Move(beside, path, overwrite: true);
+        File.Move(temporaryPath, path, overwrite: true);
         if (!OperatingSystem.IsLinux()) return;
         // Otherwise a power cut could undo the rename.
         using var folder = LibC.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
@@ -51,10 +51,10 @@ public static class PrivateFile
     public static void CreateFolder(string path)
     {
         if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);
-        else Directory.CreateDirectory(path, Own | UnixFileMode.UserExecute);
+        else Directory.CreateDirectory(path, OwnerOnly | UnixFileMode.UserExecute);
     }
 
     private static FileStream CreateNew(string path) => OperatingSystem.IsWindows()
         ? PrivateAccess.CreateFile(path)
-        : new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = Own });
+        : new FileStream(path, new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write, UnixCreateMode = OwnerOnly });
 }

@@ -7,15 +7,15 @@ namespace Dcron.Runners.Platform;
 public readonly record struct ProcessIdentity(int Pid, long Started)
 {
     /// <summary>Returns null if no running process has this pid.</summary>
-    public static ProcessIdentity? Of(int pid, Unix? unix = null)
+    public static ProcessIdentity? Find(int pid, Unix? unix = null)
     {
-        if (!(unix ?? Unix.Current).HasProc) return Elsewhere(pid);
-        return ProcessStat.Of(pid) is { Runs: true } stat ? new(pid, stat.Started) : null;
+        if (!(unix ?? Unix.Current).HasProc) return FindWithoutProc(pid);
+        return ProcessStat.Find(pid) is { IsRunning: true } stat ? new(pid, stat.Started) : null;
     }
 
-    public bool IsAlive => Of(Pid) == this;
+    public bool IsAlive => Find(Pid) == this;
 
-    private static ProcessIdentity? Elsewhere(int pid)
+    private static ProcessIdentity? FindWithoutProc(int pid)
     {
         try
         {

@@ -13,10 +13,10 @@ public readonly record struct ProcessStat(int Pid, string State, int Group, int 
     private const int ForkedWithoutExec = 0x40;
 
     /// <summary>False if the process has exited but has not been reaped.</summary>
-    public bool Runs => State is not ("Z" or "X");
+    public bool IsRunning => State is not ("Z" or "X");
 
     /// <summary>Returns null if the process does not exist.</summary>
-    public static ProcessStat? Of(int pid)
+    public static ProcessStat? Find(int pid)
     {
         if (!Unix.Current.HasProc) return null;
         return Read(pid, LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024]));

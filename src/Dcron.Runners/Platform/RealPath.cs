@@ -9,19 +9,19 @@ internal static class RealPath
 
     /// <summary>Parts that do not exist, such as a future directory or the rest of a pattern, are kept as written.</summary>
     /// <exception cref="IOException">The symbolic links form a loop.</exception>
-    public static string Of(string path)
+    public static string Resolve(string path)
     {
         var links = 0;
         return Walk("", Path.GetFullPath(path), ref links);
     }
 
     /// <summary>Resolves the directory but keeps the file name as written.</summary>
-    public static string KeepingName(string path) => Path.Join(Of(Path.GetDirectoryName(path) ?? path), Path.GetFileName(path));
+    public static string ResolveParent(string path) => Path.Join(Resolve(Path.GetDirectoryName(path) ?? path), Path.GetFileName(path));
 
     public static bool IsWithin(string real, string folder) =>
-        Closed(real).StartsWith(Closed(Of(folder)), IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+        WithTrailingSeparator(real).StartsWith(WithTrailingSeparator(Resolve(folder)), IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
 
-    private static string Closed(string path) => Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+    private static string WithTrailingSeparator(string path) => Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
 
     private static string Walk(string from, string path, ref int links)
     {

@@ -7,7 +7,7 @@ namespace Dcron.Runners.Platform;
 public readonly struct Rusage
 {
     // Linux counts pages per CPU and sums them lazily, so two readings of the same peak can differ.
-    private const long Inexact = 16 << 20;
+    private const long ToleranceBytes = 16 << 20;
 
     private static long nodesPeak;
 
@@ -21,11 +21,11 @@ public readonly struct Rusage
     public TimeSpan Cpu => TimeSpan.FromSeconds(userSeconds + systemSeconds, (userMicroseconds + systemMicroseconds + 500) / 1000);
 
     /// <summary>Peak memory in bytes of the child's largest process, or 0 if unknown. On Linux a child inherits its parent's peak, so even <c>true</c> would seem as large as the node. Only a higher value is the child's own.</summary>
-    public long PeakOfChild(Unix unix)
+    public long GetChildPeakMemory(Unix unix)
     {
         if (unix.PeakIsOwnBytes) return maxResident;
         var bytes = maxResident * 1024;
-        if (bytes > nodesPeak + Inexact && LibC.getrusage(0, out var node) == 0) nodesPeak = node.maxResident * 1024;
-        return bytes > nodesPeak + Inexact ? bytes : 0;
+        if (bytes > nodesPeak + ToleranceBytes && LibC.getrusage(0, out var node) == 0) nodesPeak = node.maxResident * 1024;
+        return bytes > nodesPeak + ToleranceBytes ? bytes : 0;
     }
 }

@@ -17,14 +17,14 @@ public static partial class SmallFile
     /// <exception cref="IOException"/>
     public static byte[] Read(string path, int maxBytes, Action<string>? check = null)
     {
-        var real = RealPath.Of(path);
+        var real = RealPath.Resolve(path);
         check?.Invoke(real);
         // Pipes and devices have no length, and opening one can have side effects.
         if (new FileInfo(real) is { Exists: true, Length: 0 }) return [];
         if (Directory.Exists(real)) throw new IOException($"'{path}' is a directory");
 
         using var handle = Open(real);
-        if (PathOf(handle) is { } opened && opened != real) check?.Invoke(opened);
+        if (GetRealPath(handle) is { } opened && opened != real) check?.Invoke(opened);
         using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
         var length = stream.CanSeek ? stream.Length : 0;
         if (length > maxBytes) throw new InvalidDataException($"{path} has more than {maxBytes / 1024} KiB");
@@ -33,7 +33,7 @@ public static partial class SmallFile
     }
 
     /// <summary>The real path of an open file, or null if the system does not provide it.</summary>
-    public static string? PathOf(SafeFileHandle handle) =>
+    public static string? GetRealPath(SafeFileHandle handle) =>
         OperatingSystem.IsLinux() ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget : null;
 
     internal static SafeFileHandle Open(string path)

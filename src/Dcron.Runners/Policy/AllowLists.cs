@@ -12,26 +12,26 @@ internal sealed class AllowLists
     private static readonly string[] Shells = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
 
     private readonly AllowRule kinds, labels, users, programs, commands, variables, folders, urls;
-    private readonly ImmutableArray<string> own;
+    private readonly ImmutableArray<string> protectedPaths;
 
-    /// <param name="own">The node's files and directories that no job may reference.</param>
-    public AllowLists(string section, IReadOnlyDictionary<string, string[]> lists, ImmutableArray<string> own)
+    /// <param name="protectedPaths">The node's files and directories that no job may reference.</param>
+    public AllowLists(string section, IReadOnlyDictionary<string, string[]> lists, ImmutableArray<string> protectedPaths)
     {
         (kinds, labels, users, programs) = (Rule("kinds"), Rule("labels"), Rule("users"), Rule("programs"));
         (commands, variables, folders, urls) = (Rule("commands"), Rule("environment"), Rule("folders"), Rule("urls"));
-        this.own = own;
+        this.protectedPaths = protectedPaths;
 
         AllowRule Rule(string name) => new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Any]]);
     }
 
     // A command can start any program and vice versa, so restricting only one of the two would prevent nothing.
-    private bool ListsCode => !programs.IsOpen || !commands.IsOpen;
+    private bool RestrictsCode => !programs.AllowsAll || !commands.AllowsAll;
 
     /// <summary>Checks the work kind and labels, which needs no I/O.</summary>
     public void CheckJob(ArmedAttempt attempt)
     {
-        if (!kinds.IsOpen) CheckKind(attempt.Work.Kind);
-        if (!labels.IsOpen) labels.CheckLabels(attempt.Labels);
+        if (!kinds.AllowsAll) CheckKind(attempt.Work.Kind);
+        if (!labels.AllowsAll) labels.CheckLabels(attempt.Labels);
     }
 
     /// <summary>Checks the work's definition. The program and working directory are checked later, once they are resolved.</summary>
@@ -40,23 +40,23 @@ internal sealed class AllowLists
         foreach (var copy in attempt.CopyOutput)
             if (copy.To == OutputPlace.File) CheckOutputFolder(copy.Folder!);
         if (attempt.Work is ShellWork shell) CheckShell(shell);
-        else if (attempt.Work is HttpWork http && !urls.IsOpen && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
+        else if (attempt.Work is HttpWork http && !urls.AllowsAll && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
         else if (attempt.Work is ConnectorWork connector) CheckServers(connector);
-        foreach (var file in JobFile.In(attempt.Work)) CheckFile(file);
+        foreach (var file in JobFile.AllIn(attempt.Work)) CheckFile(file);
     }
 
     /// <returns>The checked path, by which the program must be started.</returns>
     public string CheckLaunch(ShellWork work, string program, string workingDirectory)
     {
         if (work.WorkingDirectory is not null) CheckPath("the working directory", workingDirectory);
-        if (!ListsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program)))) return program;
-        if (programs.IsOpen) throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
+        if (!RestrictsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program)))) return program;
+        if (programs.AllowsAll) throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
         if (!Path.IsPathFullyQualified(program)) throw programs.Refusal($"the program '{program}' without its whole path");
 
         // Check both the name and the link target, because BusyBox is a shell under one name and echo under another.
-        var (named, real) = (RealPath.KeepingName(program), RealPath.Of(program));
-        programs.Check($"the program '{named}'", entry => IsProgram(entry, named));
-        programs.Check($"the program '{real}', to which '{named}' leads", entry => IsProgram(entry, real) || RealPath.Of(entry) == real);
+        var (named, real) = (RealPath.ResolveParent(program), RealPath.Resolve(program));
+        programs.Check($"the program '{named}'", entry => MatchesProgram(entry, named));
+        programs.Check($"the program '{real}', to which '{named}' leads", entry => MatchesProgram(entry, real) || RealPath.Resolve(entry) == real);
         return named;
     }
 
@@ -65,7 +65,7 @@ internal sealed class AllowLists
     /// <summary>A proxy routes by the Host header, so the URL must also be allowed with that host.</summary>
     public void CheckHostHeader(Uri url, string host)
     {
-        if (urls.IsOpen) return;
+        if (urls.AllowsAll) return;
         if (!Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named) || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" })
             throw urls.Refusal("a Host header that is not a host name with an optional port");
         CheckUrl(new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri, " of the Host header");
@@ -73,15 +73,15 @@ internal sealed class AllowLists
 
     public void CheckFile(JobFile file)
     {
-        if (file.IsCredential) CheckPath(file.What, file.Path);
-        else RefuseOwn(file.What, RealPath.Of(file.Path));
+        if (file.IsCredential) CheckPath(file.Description, file.Path);
+        else RejectProtectedPath(file.Description, RealPath.Resolve(file.Path));
     }
 
     public void CheckOutputFolder(string folder)
     {
         CheckPath("output files in", folder);
         // The node writes these files, and writing arbitrary content as root is equivalent to running a job as root.
-        if (folders.IsOpen && !AllowsUser(null))
+        if (folders.AllowsAll && !AllowsUser(null))
             throw users.Refusal($"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}");
     }
 
@@ -96,26 +96,26 @@ internal sealed class AllowLists
                 : $"the user '{Environment.UserName}', as whom a job without work.user runs here; name another, or change that setting");
         }
 
-        if (work.Command is { } command && ListsCode)
+        if (work.Command is { } command && RestrictsCode)
         {
-            if (commands.IsOpen) throw programs.Refusal($"commands for a shell, and {commands.Key} lists none; give the job work.arguments");
+            if (commands.AllowsAll) throw programs.Refusal($"commands for a shell, and {commands.Key} lists none; give the job work.arguments");
             if (!commands.Entries.Contains(command)) throw commands.Refusal("this command, which has to be listed letter for letter");
         }
 
         foreach (var name in work.Environment.Keys)
         {
-            variables.Check($"the variable '{name}'", entry => AllowRule.Fits(entry, name, OperatingSystem.IsWindows()));
-            if (ListsCode && CodeVariables.Includes(name) && !variables.Entries.Contains(name))
+            variables.Check($"the variable '{name}'", entry => AllowRule.Matches(entry, name, OperatingSystem.IsWindows()));
+            if (RestrictsCode && CodeVariables.Includes(name) && !variables.Entries.Contains(name))
                 throw variables.Refusal($"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code");
         }
     }
 
     private void CheckUrl(Uri url, string origin)
     {
-        if (urls.IsOpen) return;
+        if (urls.AllowsAll) return;
         var what = $"the address '{url.Scheme}://{url.Authority}{url.AbsolutePath}'{origin}";
-        urls.Check(what, entry => UrlPattern.Fits(entry, url, normalize: false));
-        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry => UrlPattern.Fits(entry, url, true));
+        urls.Check(what, entry => UrlPattern.Matches(entry, url, normalize: false));
+        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry => UrlPattern.Matches(entry, url, true));
     }
 
     private void CheckServers(ConnectorWork work)
@@ -126,26 +126,26 @@ internal sealed class AllowLists
     // Also compare by UID, because an account may have several names.
     private bool AllowsUser(string? user)
     {
-        if (users.IsOpen) return true;
+        if (users.AllowsAll) return true;
         var name = user ?? Environment.UserName;
-        if (OperatingSystem.IsWindows()) return users.Allows(entry => AllowRule.Fits(entry, name, ignoreCase: true));
+        if (OperatingSystem.IsWindows()) return users.Allows(entry => AllowRule.Matches(entry, name, ignoreCase: true));
         var number = user is null ? LibC.geteuid() : Account.Find(user)?.Uid;
-        return users.Allows(entry => AllowRule.Fits(entry, name) || (number is not null && Account.Find(entry)?.Uid == number));
+        return users.Allows(entry => AllowRule.Matches(entry, name) || (number is not null && Account.Find(entry)?.Uid == number));
     }
 
     private void CheckPath(string what, string path)
     {
-        if (folders.IsOpen && own.IsEmpty) return;
-        var real = RealPath.Of(path);
-        RefuseOwn(what, real);
+        if (folders.AllowsAll && protectedPaths.IsEmpty) return;
+        var real = RealPath.Resolve(path);
+        RejectProtectedPath(what, real);
         folders.Check($"{what} '{real}'", entry => RealPath.IsWithin(real, entry));
     }
 
-    private void RefuseOwn(string what, string real)
+    private void RejectProtectedPath(string what, string real)
     {
-        if (own.Any(kept => RealPath.IsWithin(real, kept)))
+        if (protectedPaths.Any(kept => RealPath.IsWithin(real, kept)))
             throw new NotAllowedException($"no job may use {what} '{real}', where the node keeps its keys, secrets or data");
     }
 
-    private static bool IsProgram(string pattern, string path) => AllowRule.Fits(RealPath.KeepingName(pattern), path, RealPath.IgnoresCase);
+    private static bool MatchesProgram(string pattern, string path) => AllowRule.Matches(RealPath.ResolveParent(pattern), path, RealPath.IgnoresCase);
 }

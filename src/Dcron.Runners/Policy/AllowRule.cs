@@ -10,14 +10,14 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
 {
     public const string Any = "*";
 
-    public bool IsOpen => Entries is [Any];
+    public bool AllowsAll => Entries is [Any];
 
-    public static bool Fits(string pattern, string text, bool ignoreCase = false) =>
+    public static bool Matches(string pattern, string text, bool ignoreCase = false) =>
         FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\", StringComparison.Ordinal), text, ignoreCase);
 
     /// <summary>Compares name and value separately. As one string, <c>team=b*</c> would also match a label named <c>team=b</c>.</summary>
-    public static bool FitsLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
-        JobLabel.TryParse(pattern, out var wanted) && labels.Any(label => Fits(wanted.Name, label.Key) && FitsValue(wanted.Value, label.Value));
+    public static bool MatchesLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
+        JobLabel.TryParse(pattern, out var wanted) && labels.Any(label => Matches(wanted.Name, label.Key) && MatchesValue(wanted.Value, label.Value));
 
     public bool Allows(Func<string, bool> fits) => Entries.Any(entry => entry == Any || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
 
@@ -31,10 +31,10 @@ internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
 
     /// <exception cref="NotAllowedException"/>
     public void CheckLabels(IReadOnlyDictionary<string, string> labels) => Check(
-        $"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry => FitsLabel(entry, labels));
+        $"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry => MatchesLabel(entry, labels));
 
     public NotAllowedException Refusal(string what) => new($"{Key} does not allow {what}");
 
     // The prefix is needed because wildcard matching rejects an empty string, even for *.
-    private static bool FitsValue(string pattern, string value) => Fits("=" + pattern, "=" + value);
+    private static bool MatchesValue(string pattern, string value) => Matches("=" + pattern, "=" + value);
 }

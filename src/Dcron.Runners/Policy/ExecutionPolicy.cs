@@ -12,16 +12,16 @@ public sealed class ExecutionPolicy
 {
     private const string Section = "dcron.executor.allow", LabelSection = "dcron.executor.allow-by-label";
 
-    private readonly AllowLists ofNode;
-    private readonly List<AllowLists> onlyOfNode;
-    private readonly ImmutableArray<(string Label, AllowLists Lists)> ofLabels;
+    private readonly AllowLists nodeLists;
+    private readonly List<AllowLists> nodeListsOnly;
+    private readonly ImmutableArray<(string Label, AllowLists Lists)> labelLists;
 
-    /// <param name="own">The node's files and directories that no job may reference.</param>
-    public ExecutionPolicy(RunnerOptions options, ImmutableArray<string> own)
+    /// <param name="protectedPaths">The node's files and directories that no job may reference.</param>
+    public ExecutionPolicy(RunnerOptions options, ImmutableArray<string> protectedPaths)
     {
-        ofNode = new AllowLists(Section, options.Allow, own);
-        onlyOfNode = [ofNode];
-        ofLabels = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
+        nodeLists = new AllowLists(Section, options.Allow, protectedPaths);
+        nodeListsOnly = [nodeLists];
+        labelLists = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
         (PrivateOutputFiles, CompleteOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.CompleteOutputFiles, options.OutputFileLimit);
     }
 
@@ -38,23 +38,23 @@ public sealed class ExecutionPolicy
     public void CheckJob(ArmedAttempt attempt)
     {
         // Iterates directly instead of building a list, because no-op work passes through here and must not allocate.
-        ofNode.CheckJob(attempt);
-        foreach (var (label, lists) in ofLabels)
-            if (AllowRule.FitsLabel(label, attempt.Labels)) lists.CheckJob(attempt);
+        nodeLists.CheckJob(attempt);
+        foreach (var (label, lists) in labelLists)
+            if (AllowRule.MatchesLabel(label, attempt.Labels)) lists.CheckJob(attempt);
     }
 
     /// <inheritdoc cref="AllowLists.CheckWork"/>
     public void CheckWork(ArmedAttempt attempt)
     {
-        foreach (var lists in For(attempt)) lists.CheckWork(attempt);
+        foreach (var lists in GetApplicableLists(attempt)) lists.CheckWork(attempt);
     }
 
     /// <inheritdoc cref="AllowLists.CheckLaunch"/>
     public string CheckLaunch(ArmedAttempt attempt, ShellWork work, string program, string workingDirectory) =>
-        For(attempt).Aggregate(program, (allowed, lists) => lists.CheckLaunch(work, allowed, workingDirectory));
+        GetApplicableLists(attempt).Aggregate(program, (allowed, lists) => lists.CheckLaunch(work, allowed, workingDirectory));
 
     /// <summary>Checks a URL against the node's own list.</summary>
-    public void CheckUrl(Uri url) => ofNode.CheckUrl(url);
+    public void CheckUrl(Uri url) => nodeLists.CheckUrl(url);
 
     /// <summary>As <see cref="CheckUrl"/>, for a URL that must not appear in a message.</summary>
     public bool AllowsUrl(Uri url)
@@ -73,19 +73,19 @@ public sealed class ExecutionPolicy
     /// <param name="host">The request's Host header, or null if it has none.</param>
     public void CheckRequest(ArmedAttempt attempt, Uri url, string? host)
     {
-        foreach (var lists in For(attempt))
+        foreach (var lists in GetApplicableLists(attempt))
         {
             lists.CheckUrl(url);
             if (host is not null) lists.CheckHostHeader(url, host);
         }
     }
 
-    public void CheckFile(ArmedAttempt attempt, JobFile file) => For(attempt).ForEach(lists => lists.CheckFile(file));
+    public void CheckFile(ArmedAttempt attempt, JobFile file) => GetApplicableLists(attempt).ForEach(lists => lists.CheckFile(file));
 
-    public void CheckOutputFolder(ArmedAttempt attempt, string folder) => For(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
+    public void CheckOutputFolder(ArmedAttempt attempt, string folder) => GetApplicableLists(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
 
-    private List<AllowLists> For(ArmedAttempt attempt) => ofLabels.IsEmpty ? onlyOfNode : WithThoseOfLabels(attempt);
+    private List<AllowLists> GetApplicableLists(ArmedAttempt attempt) => labelLists.IsEmpty ? nodeListsOnly : GetNodeAndLabelLists(attempt);
 
-    private List<AllowLists> WithThoseOfLabels(ArmedAttempt attempt) =>
-        [ofNode, .. ofLabels.Where(one => AllowRule.FitsLabel(one.Label, attempt.Labels)).Select(one => one.Lists)];
+    private List<AllowLists> GetNodeAndLabelLists(ArmedAttempt attempt) =>
+        [nodeLists, .. labelLists.Where(one => AllowRule.MatchesLabel(one.Label, attempt.Labels)).Select(one => one.Lists)];
 }

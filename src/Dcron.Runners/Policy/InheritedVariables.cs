@@ -18,11 +18,11 @@ public sealed class InheritedVariables(RunnerOptions options)
         ]
         : ["PATH", "HOME", "LANG", "LANGUAGE", "LC_*", "TZ", "TMPDIR"];
 
-    public bool IsUnrestricted => listed.IsOpen;
+    public bool IsUnrestricted => listed.AllowsAll;
 
-    public bool IsCredential(string name) => credentials.Exists(pattern => Fits(pattern, name));
+    public bool IsCredential(string name) => credentials.Exists(pattern => Matches(pattern, name));
 
-    public bool Includes(string name) => !IsCredential(name) && listed.Allows(pattern => Fits(pattern, name));
+    public bool Includes(string name) => !IsCredential(name) && listed.Allows(pattern => Matches(pattern, name));
 
-    private static bool Fits(string pattern, string name) => AllowRule.Fits(pattern, name, OperatingSystem.IsWindows());
+    private static bool Matches(string pattern, string name) => AllowRule.Matches(pattern, name, OperatingSystem.IsWindows());
 }

@@ -4,26 +4,26 @@ using Dcron.Core.Work;
 namespace Dcron.Runners.Policy;
 
 /// <summary>A file that a job names and the node reads with its own account, such as a certificate or a key.</summary>
-/// <param name="What">The file's description in messages.</param>
+/// <param name="Description">The file's description in messages.</param>
 /// <param name="IsCredential">Whether the file authenticates the job, so that <c>allow.folders</c> applies. False for a CA file.</param>
-public sealed record JobFile(string What, string Path, bool IsCredential)
+public sealed record JobFile(string Description, string Path, bool IsCredential)
 {
     /// <summary>Several times the size of a Linux distribution's CA bundle.</summary>
     public const int MaxBytes = 4 << 20;
 
-    public static (JobFile? Ca, JobFile? Certificate, JobFile? Key) Of(HttpTls tls) =>
+    public static (JobFile? Ca, JobFile? Certificate, JobFile? Key) FromTls(HttpTls tls) =>
     (
         tls.CaFile is null ? null : new JobFile("the CA file", tls.CaFile, IsCredential: false),
         tls.CertificateFile is null ? null : new JobFile("the client certificate", tls.CertificateFile, IsCredential: true),
         tls.KeyFile is null ? null : new JobFile("the key", tls.KeyFile, IsCredential: true)
     );
 
-    public static JobFile Of(ConnectorWork work, string field) => new($"work.{field}", work.Fields[field], IsCredential: field != "tls.caFile");
+    public static JobFile FromField(ConnectorWork work, string field) => new($"work.{field}", work.Fields[field], IsCredential: field != "tls.caFile");
 
-    public static IEnumerable<JobFile> In(WorkSpec work) => work switch
+    public static IEnumerable<JobFile> AllIn(WorkSpec work) => work switch
     {
-        HttpWork http when Of(http.Tls) is var (ca, certificate, key) => new[] { ca, certificate, key }.OfType<JobFile>(),
-        ConnectorWork connector => connector.FileFields().Select(field => Of(connector, field)),
+        HttpWork http when FromTls(http.Tls) is var (ca, certificate, key) => new[] { ca, certificate, key }.OfType<JobFile>(),
+        ConnectorWork connector => connector.FileFields().Select(field => FromField(connector, field)),
         _ => [],
     };
 }

@@ -10,14 +10,14 @@ internal static class UrlPattern
 
     /// <summary>Compares each URL component separately. As one string, <c>https://*.example.org/*</c> would also match <c>https://other.test/.example.org/</c>.</summary>
     /// <param name="normalize">Compare the <see cref="Normalized"/> paths.</param>
-    public static bool Fits(string pattern, Uri url, bool normalize)
+    public static bool Matches(string pattern, Uri url, bool normalize)
     {
         if (pattern.Split('/', 4) is not [var scheme, "", var server, .. var path]) return false;
         var host = url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost.TrimEnd('.');
         var isUsualPort = url.IsDefaultPort || url.Port == ServerUrls.DefaultPort(url.Scheme);
-        return AllowRule.Fits(scheme, url.Scheme + ":", ignoreCase: true)
-            && (AllowRule.Fits(server, $"{host}:{url.Port}", ignoreCase: true) || (isUsualPort && AllowRule.Fits(server, host, ignoreCase: true)))
-            && (path is [] || AllowRule.Fits(Form("/" + path[0]), Form(url.AbsolutePath)));
+        return AllowRule.Matches(scheme, url.Scheme + ":", ignoreCase: true)
+            && (AllowRule.Matches(server, $"{host}:{url.Port}", ignoreCase: true) || (isUsualPort && AllowRule.Matches(server, host, ignoreCase: true)))
+            && (path is [] || AllowRule.Matches(Form("/" + path[0]), Form(url.AbsolutePath)));
 
         string Form(string text) => normalize ? Normalized(text) : text;
     }

@@ -10,31 +10,31 @@ namespace Dcron.Runners.Secrets;
 internal static partial class SecretForms
 {
     /// <summary>Shorter values occur in ordinary text, where masking them would reveal the secret.</summary>
-    public const int Shortest = 8;
+    public const int MinLength = 8;
 
     // The line widths of base64(1) and openssl.
     private static readonly int[] LineWidths = [76, 64];
 
-    public static IEnumerable<string> ValuesIn(IEnumerable<KeyValuePair<string, string>> variables) =>
+    public static IEnumerable<string> GetSensitiveValues(IEnumerable<KeyValuePair<string, string>> variables) =>
         from variable in variables
-        where SecretNames.Includes(variable.Key) && !SecretNames.IsLocation(variable.Key) && variable.Key != "PWD"
+        where SecretNames.IsSecret(variable.Key) && !SecretNames.IsLocation(variable.Key) && variable.Key != "PWD"
         select variable.Value;
 
-    public static byte[][] Of(IEnumerable<string> secrets)
+    public static byte[][] Generate(IEnumerable<string> secrets)
     {
-        var values = secrets.SelectMany(secret => SecretParts.Of(secret).Prepend(secret)).Where(value => value.Length >= Shortest).Distinct().ToList();
+        var values = secrets.SelectMany(secret => SecretParts.ExtractPasswords(secret).Prepend(secret)).Where(value => value.Length >= MinLength).Distinct().ToList();
         var inLatin1 = values.Where(value => !Ascii.IsValid(value) && value.All(c => c <= 0xFF)).Select(Encoding.Latin1.GetBytes);
-        return [.. values.SelectMany(Of).Where(form => form.Length >= Shortest).Distinct().Select(Encoding.UTF8.GetBytes), .. inLatin1];
+        return [.. values.SelectMany(GetEncodings).Where(form => form.Length >= MinLength).Distinct().Select(Encoding.UTF8.GetBytes), .. inLatin1];
     }
 
-    private static IEnumerable<string> Of(string secret)
+    private static IEnumerable<string> GetEncodings(string secret)
     {
         var bytes = Encoding.UTF8.GetBytes(secret);
         var json = JsonEncodedText.Encode(bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
         var url = Uri.EscapeDataString(secret);
         string[] urls =
             [url, url.Replace("%2F", "/", StringComparison.Ordinal), url.Replace("%20", "+", StringComparison.Ordinal), WebUtility.UrlEncode(secret)];
-        string[] base64 = [Convert.ToBase64String(bytes), Within(bytes, 0), Within(bytes, 1), Within(bytes, 2)];
+        string[] base64 = [Convert.ToBase64String(bytes), EmbeddedBase64(bytes, 0), EmbeddedBase64(bytes, 1), EmbeddedBase64(bytes, 2)];
         return
         [
             secret, .. secret.Split('\n', StringSplitOptions.TrimEntries),
@@ -67,6 +67,6 @@ internal static partial class SecretForms
     private static partial Regex PercentEscape();
 
     // The base64 characters that depend only on these bytes when they start at this offset in a 3-byte group, as in a "user:password" header.
-    private static string Within(byte[] bytes, int behind) =>
-        Convert.ToBase64String([.. new byte[behind], .. bytes])[((behind * 8 + 5) / 6)..((behind + bytes.Length) * 8 / 6)];
+    private static string EmbeddedBase64(byte[] bytes, int offset) =>
+        Convert.ToBase64String([.. new byte[offset], .. bytes])[((offset * 8 + 5) / 6)..((offset + bytes.Length) * 8 / 6)];
 }

@@ -10,12 +10,12 @@ namespace Dcron.Runners.Secrets;
 internal sealed class SecretMask
 {
     // A form that consists mostly of quoting characters would otherwise match ordinary text.
-    private const int ShortestUnquoted = 4;
+    private const int MinUnquotedLength = 4;
 
     // Limits the bytes held back when the start of a secret is followed by endless quotes.
     private const int MaxQuotingPerByte = 64;
 
-    private static readonly byte[] Stars = Encoding.UTF8.GetBytes(SecretNames.Mask);
+    private static readonly byte[] MaskBytes = Encoding.UTF8.GetBytes(SecretNames.Mask);
 
     // Quoting characters of POSIX shells, PowerShell and cmd.exe.
     private static readonly SearchValues<byte> Quoting = SearchValues.Create("\\'\"$`^"u8);
@@ -30,7 +30,7 @@ internal sealed class SecretMask
     {
         var stripped = forms.Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !Quoting.Contains(b)))).ToList();
         exact = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
-        unquoted = [.. stripped.Select(one => one.Unquoted).Where(form => form.Length >= ShortestUnquoted).DistinctBy(form => Encoding.Latin1.GetString(form))];
+        unquoted = [.. stripped.Select(one => one.Unquoted).Where(form => form.Length >= MinUnquotedLength).DistinctBy(form => Encoding.Latin1.GetString(form))];
     }
 
     private SecretMask(SecretMask other) => (exact, unquoted) = (other.exact, other.unquoted);
@@ -38,14 +38,14 @@ internal sealed class SecretMask
     public static string Hide(byte[][] forms, string text)
     {
         var mask = new SecretMask(forms);
-        return Encoding.UTF8.GetString([.. mask.Pass(Encoding.UTF8.GetBytes(text)), .. mask.End()]);
+        return Encoding.UTF8.GetString([.. mask.Process(Encoding.UTF8.GetBytes(text)), .. mask.Flush()]);
     }
 
     /// <summary>Creates a mask with the same secrets for another stream.</summary>
-    public SecretMask Anew() => new(this);
+    public SecretMask CreateForNewStream() => new(this);
 
     /// <summary>Processes a chunk and returns the masked bytes that are safe to emit.</summary>
-    public ReadOnlySpan<byte> Pass(ReadOnlySpan<byte> piece)
+    public ReadOnlySpan<byte> Process(ReadOnlySpan<byte> piece)
     {
         byte[] bytes = [.. held, .. piece];
         // Mark first and replace later. Secrets may overlap, and replacing one would expose the rest of the other.
@@ -53,14 +53,14 @@ internal sealed class SecretMask
         heldHidden.CopyTo(hidden, 0);
         var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
         (held, heldHidden) = (bytes[sure..], hidden[sure..]);
-        return Shown(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
+        return ApplyMask(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
     }
 
     /// <summary>Returns the held-back bytes. A truncated secret is still masked.</summary>
-    public ReadOnlySpan<byte> End()
+    public ReadOnlySpan<byte> Flush()
     {
-        if (held.Length >= SecretForms.Shortest) Array.Fill(heldHidden, true);
-        return Shown(held, heldHidden);
+        if (held.Length >= SecretForms.MinLength) Array.Fill(heldHidden, true);
+        return ApplyMask(held, heldHidden);
     }
 
     private int MarkUnquoted(byte[] bytes, bool[] hidden)
@@ -97,14 +97,14 @@ internal sealed class SecretMask
         int At(int index) => positions.Length == 0 ? index : positions[index];
     }
 
-    private ReadOnlySpan<byte> Shown(ReadOnlySpan<byte> bytes, ReadOnlySpan<bool> hidden)
+    private ReadOnlySpan<byte> ApplyMask(ReadOnlySpan<byte> bytes, ReadOnlySpan<bool> hidden)
     {
         var shown = new ArrayBufferWriter<byte>();
         while (!bytes.IsEmpty)
         {
             var alike = hidden.IndexOf(!hidden[0]) is var other and >= 0 ? other : bytes.Length;
             if (!hidden[0]) shown.Write(bytes[..alike]);
-            else if (!hiding) shown.Write(Stars);
+            else if (!hiding) shown.Write(MaskBytes);
             hiding = hidden[0];
             bytes = bytes[alike..];
             hidden = hidden[alike..];

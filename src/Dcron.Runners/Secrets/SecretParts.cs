@@ -10,11 +10,11 @@ namespace Dcron.Runners.Secrets;
 internal static partial class SecretParts
 {
     // Shorter user information without a password is treated as a user name, not a token.
-    private const int ShortestToken = 20;
+    private const int MinTokenLength = 20;
 
     private static readonly string[] ValueEnds = [";", "&", " ", " #", ",", "}", "\""];
 
-    public static IEnumerable<string> Of(string secret)
+    public static IEnumerable<string> ExtractPasswords(string secret)
     {
         // JSON may escape the slashes of a URL.
         var inUrls = UserInfo().Matches(secret.Replace(@"\/", "/", StringComparison.Ordinal)).SelectMany(found => Passwords(found.Groups["info"].Value));
@@ -28,7 +28,7 @@ internal static partial class SecretParts
     private static IEnumerable<string> Passwords(string info) =>
         from reading in new[] { info.Split('@')[0], info[..Math.Max(0, info.LastIndexOf('@'))], info }
         let colon = reading.IndexOf(':', StringComparison.Ordinal)
-        where colon >= 0 || reading.Length >= ShortestToken
+        where colon >= 0 || reading.Length >= MinTokenLength
         select reading[(colon + 1)..];
 
     private static string[] Values(Match found)

@@ -13,7 +13,7 @@ public sealed class SecretSources
     private const string Section = "dcron.executor.secrets", RequireRuleKey = "dcron.executor.secrets-require-rule";
     private const int MaxBytes = 64 * 1024;
 
-    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
 
     private readonly Func<string, string?> environment;
     private readonly bool requiresRule;
@@ -27,7 +27,7 @@ public sealed class SecretSources
         requiresRule = options.SecretsRequireRule;
         var folder = Path.GetFullPath(options.SecretsFolder);
         Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials ? [folder, credentials] : [folder];
-        rules = options.SecretRules.ToLookup(rule => VariableOf(rule.Secret.Trim('"')), rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels]));
+        rules = options.SecretRules.ToLookup(rule => ToVariableName(rule.Secret.Trim('"')), rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels]));
     }
 
     /// <summary>The node's secrets directory, followed by systemd's credentials directory.</summary>
@@ -37,7 +37,7 @@ public sealed class SecretSources
     /// <exception cref="CannotStartException"/>
     public string Read(string name, ArmedAttempt attempt, string node)
     {
-        var variable = VariableOf(name);
+        var variable = ToVariableName(name);
         if (requiresRule && !rules.Contains(variable))
             throw new NotAllowedException($"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {Section}");
         foreach (var rule in rules[variable]) rule.CheckLabels(attempt.Labels);
@@ -52,14 +52,14 @@ public sealed class SecretSources
         };
     }
 
-    private static string VariableOf(string name) => VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
+    private static string ToVariableName(string name) => VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
 
     private static string? ReadFile(string file, string what)
     {
         try
         {
             using var stream = new MemoryStream(SmallFile.Read(file, MaxBytes));
-            using var reader = new StreamReader(stream, Strict, detectEncodingFromByteOrderMarks: true);
+            using var reader = new StreamReader(stream, StrictUtf8, detectEncodingFromByteOrderMarks: true);
             var text = reader.ReadToEnd();
             // Strip the trailing newline that editors and echo add to a password. A multi-line key keeps it.
             return text.TrimEnd('\r', '\n') is var line && !line.Contains('\n') ? line : text;

@@ -14,7 +14,7 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
     public string? StartFailure { get; init; }
 
     /// <summary>Parses a wait4 status.</summary>
-    public static ChildExit OfStatus(int status)
+    public static ChildExit FromWaitStatus(int status)
     {
         var signal = status & 0x7f;
         return signal == 0 ? new((status >> 8) & 0xff, null) : new(null, signal);
@@ -26,11 +26,11 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
         // A Windows crash code, which is documented in hexadecimal.
         ({ } code, _) when code < short.MinValue => $"exit code {code} (0x{code:X8})",
         ({ } code, _) => $"exit code {code}",
-        (_, { } signal) => $"killed by {NameOf(signal, Unix.Current)}",
+        (_, { } signal) => $"killed by {GetSignalName(signal, Unix.Current)}",
         _ => "ended, but its exit code was lost: something else on the node collected it",
     };
 
-    public static string NameOf(int signal, Unix unix) => signal switch
+    public static string GetSignalName(int signal, Unix unix) => signal switch
     {
         1 => "SIGHUP",
         2 => "SIGINT",

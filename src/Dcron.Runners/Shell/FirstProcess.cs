@@ -9,7 +9,7 @@ namespace Dcron.Runners.Shell;
 public static class FirstProcess
 {
     [SupportedOSPlatformGuard("linux")]
-    public static bool IsThis => OperatingSystem.IsLinux() && Environment.ProcessId == 1;
+    public static bool IsCurrentProcess => OperatingSystem.IsLinux() && Environment.ProcessId == 1;
 
     /// <param name="arguments">This program's command-line arguments.</param>
     /// <param name="adopts">Whether the node adopts its predecessor's commands. If so, it is restarted as <see cref="NodeRestarts"/> decides.</param>
@@ -27,7 +27,7 @@ public static class FirstProcess
             if (await node.RunAsync(start) is not { } ended) return exitCode;
             exitCode = ended.ExitCode;
             if (!adopts || node.Stopped.IsCompleted) return exitCode;
-            if (restarts.After(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested) is not { } pause) return exitCode;
+            if (restarts.GetRestartDelay(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested) is not { } pause) return exitCode;
             if (pause == TimeSpan.Zero) continue;
             await Console.Error.WriteLineAsync($"dcrond: the node exited with code {exitCode}. Restarting it in {pause.TotalSeconds:0} s.");
             await Task.WhenAny(node.Stopped, Task.Delay(pause, clock));

@@ -7,17 +7,17 @@ namespace Dcron.Runners.Shell;
 /// <summary>The part of the node's environment that jobs can inherit. The node's own configuration is excluded, because it may hold secrets such as a database password. So are the service manager's variables, because a job must not notify it on the node's behalf.</summary>
 public sealed class NodeEnvironment
 {
-    private static readonly string[] OfTheServiceManager =
+    private static readonly string[] ServiceManagerVariables =
     [
         "NOTIFY_SOCKET", "WATCHDOG_PID", "WATCHDOG_USEC", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "LISTEN_PIDFDID", "INVOCATION_ID", "JOURNAL_STREAM",
         "SYSTEMD_EXEC_PID", "MEMORY_PRESSURE_WATCH", "MEMORY_PRESSURE_WRITE", "CREDENTIALS_DIRECTORY", "STATE_DIRECTORY", "RUNTIME_DIRECTORY",
         "CACHE_DIRECTORY", "LOGS_DIRECTORY", "CONFIGURATION_DIRECTORY",
     ];
 
-    private static readonly StringComparer Names = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
+    private static readonly StringComparer NameComparer = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
-    private readonly Dictionary<string, string> variables = new(Names);
-    private Selection? listed, ofContainer;
+    private readonly Dictionary<string, string> variables = new(NameComparer);
+    private Selection? jobSelection, containerSelection;
 
     public NodeEnvironment(IDictionary variables)
     {
@@ -29,28 +29,28 @@ public sealed class NodeEnvironment
     }
 
     /// <param name="isContainer">True for <c>dcrond --crontab</c>, whose commands get the whole environment except the node's credentials.</param>
-    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) => new(Select(inherited, isContainer).Variables, Names);
+    public Dictionary<string, string> Copy(InheritedVariables inherited, bool isContainer = false) => new(Select(inherited, isContainer).Variables, NameComparer);
 
     /// <summary>The <see cref="SecretForms"/> of the sensitive variables that <see cref="Copy"/> returns.</summary>
-    internal byte[][] SecretsIn(InheritedVariables inherited, bool isContainer) => Select(inherited, isContainer).Secrets;
+    internal byte[][] GetSecretForms(InheritedVariables inherited, bool isContainer) => Select(inherited, isContainer).Secrets;
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
-    public Dictionary<string, string> CopyAll() => new(variables, Names);
+    public Dictionary<string, string> CopyAll() => new(variables, NameComparer);
 
     // Cached, because a selection changes only on a reload.
     private Selection Select(InheritedVariables rule, bool isContainer)
     {
-        ref var cached = ref isContainer ? ref ofContainer : ref listed;
+        ref var cached = ref isContainer ? ref containerSelection : ref jobSelection;
         if (cached is { } known && known.Rule == rule) return known;
-        var chosen = new Dictionary<string, string>(variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)), Names);
-        return cached = new Selection(rule, chosen, SecretForms.Of(SecretForms.ValuesIn(chosen)));
+        var chosen = new Dictionary<string, string>(variables.Where(one => isContainer ? !rule.IsCredential(one.Key) : rule.Includes(one.Key)), NameComparer);
+        return cached = new Selection(rule, chosen, SecretForms.Generate(SecretForms.GetSensitiveValues(chosen)));
     }
 
     private static bool ConfiguresTheNode(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)
-        || OfTheServiceManager.Contains(name, StringComparer.Ordinal);
+        || ServiceManagerVariables.Contains(name, StringComparer.Ordinal);
 
     private sealed record Selection(InheritedVariables Rule, Dictionary<string, string> Variables, byte[][] Secrets);
 }

@@ -7,7 +7,7 @@ internal sealed class NodeRestarts
 {
     public const int MaxFailures = 5;
 
-    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+    public static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(2);
 
     /// <summary>A node that has run this long was not part of a crash loop.</summary>
     public static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
@@ -16,14 +16,14 @@ internal sealed class NodeRestarts
 
     /// <param name="wasRequested">Whether the node was sent SIGUSR2.</param>
     /// <returns>The delay before the restart, or null if the container should exit.</returns>
-    public TimeSpan? After(int exitCode, TimeSpan uptime, bool wasRequested)
+    public TimeSpan? GetRestartDelay(int exitCode, TimeSpan uptime, bool wasRequested)
     {
         if (uptime >= StableAfter) failures = 0;
         return (NodeExitCode)exitCode switch
         {
             NodeExitCode.Ok => wasRequested ? TimeSpan.Zero : null,
             NodeExitCode.Usage or NodeExitCode.Configuration or NodeExitCode.Interrupted => null,
-            _ => ++failures < MaxFailures ? Pause : null,
+            _ => ++failures < MaxFailures ? RestartDelay : null,
         };
     }
 }

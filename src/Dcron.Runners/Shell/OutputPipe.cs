@@ -6,12 +6,12 @@ namespace Dcron.Runners.Shell;
 internal sealed class OutputPipe
 {
     // Most jobs write little, so start with the small buffer and switch once it fills.
-    private const int Small = 2048;
-    private const int Large = 64 * 1024;
+    private const int SmallBufferSize = 2048;
+    private const int LargeBufferSize = 64 * 1024;
 
     // Throttles discarded output to about 15 MB/s, so that it cannot occupy a whole CPU core.
-    private const int MaxAtOnce = 160 * 1024;
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+    private const int DiscardBatchBytes = 160 * 1024;
+    private static readonly TimeSpan DiscardDelay = TimeSpan.FromMilliseconds(10);
 
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
@@ -33,7 +33,7 @@ internal sealed class OutputPipe
     public Task Closed { get; }
 
     /// <summary>Discards all further output.</summary>
-    public void Forget()
+    public void StopCapturing()
     {
         lock (gate)
         {
@@ -47,7 +47,7 @@ internal sealed class OutputPipe
         await using var closing = from;
         try
         {
-            await KeepAsync(from);
+            await CaptureAsync(from);
             await DiscardAsync(from);
         }
         catch (Exception fault) when (fault is IOException or ObjectDisposedException)
@@ -56,19 +56,19 @@ internal sealed class OutputPipe
         }
     }
 
-    private async Task KeepAsync(Stream from)
+    private async Task CaptureAsync(Stream from)
     {
-        var (buffer, count) = (new byte[Small], 0);
+        var (buffer, count) = (new byte[SmallBufferSize], 0);
         try
         {
-            while ((count = await from.ReadAsync(buffer.AsMemory(0, own?.NextRead(count, buffer.Length) ?? buffer.Length))) > 0)
+            while ((count = await from.ReadAsync(buffer.AsMemory(0, own?.GetNextReadSize(count, buffer.Length) ?? buffer.Length))) > 0)
             {
-                if (ahead is not null) await ahead.ClearedAsync();
-                if (!Keep(buffer.AsSpan(0, count))) return;
-                if (files is not null) await files.RoomAsync();
-                if (count < buffer.Length || count == Large) continue;
+                if (ahead is not null) await ahead.WaitUntilDrainedAsync();
+                if (!TryCapture(buffer.AsSpan(0, count))) return;
+                if (files is not null) await files.WaitForSpaceAsync();
+                if (count < buffer.Length || count == LargeBufferSize) continue;
 
-                buffer = new byte[Large];
+                buffer = new byte[LargeBufferSize];
                 // Reads of a pipe that is never empty complete synchronously. Without a yield the constructor would never return, blocking the other pipe and the timeout.
                 await Task.Yield();
             }
@@ -81,18 +81,18 @@ internal sealed class OutputPipe
 
     private async Task DiscardAsync(Stream from)
     {
-        var buffer = new byte[Small];
+        var buffer = new byte[SmallBufferSize];
         var sincePause = 0;
         while (await from.ReadAsync(buffer) is var count and > 0)
         {
             sincePause += count;
-            if (sincePause < MaxAtOnce) continue;
+            if (sincePause < DiscardBatchBytes) continue;
             sincePause = 0;
-            await Task.Delay(Pause, clock);
+            await Task.Delay(DiscardDelay, clock);
         }
     }
 
-    private bool Keep(ReadOnlySpan<byte> bytes)
+    private bool TryCapture(ReadOnlySpan<byte> bytes)
     {
         lock (gate)
         {

@@ -20,7 +20,7 @@ internal sealed class PipeBacklog(Stream stdout)
 
     /// <summary>Returns how many bytes the stdout reader may request next.</summary>
     /// <param name="added">Bytes that the reader has appended to the output since its previous call.</param>
-    public int NextRead(int added, int bufferSize)
+    public int GetNextReadSize(int added, int bufferSize)
     {
         lock (gate)
         {
@@ -43,7 +43,7 @@ internal sealed class PipeBacklog(Stream stdout)
     }
 
     /// <summary>Completes when everything written to stdout so far has been captured.</summary>
-    public Task ClearedAsync()
+    public Task WaitUntilDrainedAsync()
     {
         lock (gate)
         {

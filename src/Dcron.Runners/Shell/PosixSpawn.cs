@@ -25,14 +25,14 @@ internal static unsafe class PosixSpawn
         try
         {
             if (input is null) Check(LibC.posix_spawn_file_actions_addopen(actions, 0, "/dev/null", 0, 0));
-            else Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(input), 0));
-            Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(output), 1));
-            Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(errors ?? output), 2));
-            if (launch.StreamsOf is var (user, group))
+            else Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(input), 0));
+            Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(output), 1));
+            Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(errors ?? output), 2));
+            if (launch.StreamOwner is var (user, group))
             {
-                _ = LibC.fchown(Number(output), user, group);
-                if (errors is not null) _ = LibC.fchown(Number(errors), user, group);
-                if (input is not null) _ = LibC.fchown(Number(input), user, group);
+                _ = LibC.fchown(GetDescriptor(output), user, group);
+                if (errors is not null) _ = LibC.fchown(GetDescriptor(errors), user, group);
+                if (input is not null) _ = LibC.fchown(GetDescriptor(input), user, group);
             }
 
             if (launch.PamChannel is { } channel) AddPamDescriptors(actions, channel);
@@ -54,7 +54,7 @@ internal static unsafe class PosixSpawn
     private static void AddPamDescriptors(byte* actions, SafeHandle channel)
     {
         const int readWrite = 2;
-        Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(channel), PamProgram.Channel));
+        Check(LibC.posix_spawn_file_actions_adddup2(actions, GetDescriptor(channel), PamProgram.Channel));
         for (var reserved = PamProgram.Channel + 1; reserved <= PamProgram.LastReserved; reserved++)
             Check(LibC.posix_spawn_file_actions_addopen(actions, reserved, "/dev/null", readWrite, 0));
     }
@@ -65,8 +65,8 @@ internal static unsafe class PosixSpawn
         var environment = (byte**)null;
         try
         {
-            arguments = Texts(TextBlock.Of([launch.Program, .. launch.Arguments]));
-            environment = Texts(launch.EncodedEnvironment is { } encoded ? encoded.Span : TextBlock.Of(launch.Environment));
+            arguments = AllocateStringArray(TextBlock.Encode([launch.Program, .. launch.Arguments]));
+            environment = AllocateStringArray(launch.EncodedEnvironment is { } encoded ? encoded.Span : TextBlock.Encode(launch.Environment));
             return LibC.posix_spawn(out pid, arguments[0], actions, (byte*)Attributes, arguments, environment);
         }
         finally
@@ -77,7 +77,7 @@ internal static unsafe class PosixSpawn
     }
 
     // One allocation holds the pointers, a null pointer and then the strings.
-    public static byte** Texts(ReadOnlySpan<byte> block)
+    public static byte** AllocateStringArray(ReadOnlySpan<byte> block)
     {
         var count = block.Count((byte)0);
         var pointers = (byte**)NativeMemory.Alloc((nuint)((count + 1) * sizeof(byte*) + block.Length));
@@ -106,7 +106,7 @@ internal static unsafe class PosixSpawn
         return (nint)attributes;
     }
 
-    private static int Number(SafeHandle handle) => (int)handle.DangerousGetHandle();
+    private static int GetDescriptor(SafeHandle handle) => (int)handle.DangerousGetHandle();
 
     private static void Check(int error)
     {

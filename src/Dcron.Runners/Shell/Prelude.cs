@@ -9,18 +9,18 @@ internal static class Prelude
     public const string Name = "dcron-run-as";
 
     private const string Sh = "/bin/sh";
-    private const string Held = "DCRON_HELD_";
+    private const string DeferredPrefix = "DCRON_HELD_";
 
     /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not start.</param>
     public static Launch Wrap(Launch launch, IEnumerable<string> steps)
     {
         var (script, environment) = (steps.ToList(), launch.Environment.ToDictionary());
         // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before any limit applies.
-        foreach (var (name, value) in launch.Environment.Where(variable => IsWord(variable.Key) && CodeVariables.ActsOnAll(variable.Key)))
+        foreach (var (name, value) in launch.Environment.Where(variable => IsShellIdentifier(variable.Key) && CodeVariables.AffectsAllPrograms(variable.Key)))
         {
             environment.Remove(name);
-            environment[Held + name] = value;
-            script.Add($"export {name}=\"${Held}{name}\" && unset {Held}{name}");
+            environment[DeferredPrefix + name] = value;
+            script.Add($"export {name}=\"${DeferredPrefix}{name}\" && unset {DeferredPrefix}{name}");
         }
 
         return script.Count == 0 && launch.Program == Sh ? launch : launch with
@@ -31,5 +31,5 @@ internal static class Prelude
         };
     }
 
-    private static bool IsWord(string name) => name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
+    private static bool IsShellIdentifier(string name) => name.All(c => char.IsAsciiLetterOrDigit(c) || c == '_');
 }

@@ -16,7 +16,7 @@ internal static class Programs
         if (name is "") throw new CannotStartException("the program's name is empty");
         if (name.Contains('\0')) throw new CannotStartException("the program's name contains a NUL character");
         if (OperatingSystem.IsWindows()) return WindowsCommand.Find(name, directory, environment.GetValueOrDefault("PATH", ""), node);
-        if (name.Contains('/')) return Check(Path.GetFullPath(name, directory), node);
+        if (name.Contains('/')) return EnsureExecutable(Path.GetFullPath(name, directory), node);
 
         var path = environment.GetValueOrDefault("PATH", DefaultPath);
         string? unusable = null;
@@ -28,11 +28,11 @@ internal static class Programs
             unusable ??= file;
         }
 
-        if (unusable is not null) return Check(unusable, node);
+        if (unusable is not null) return EnsureExecutable(unusable, node);
         throw new CannotStartException($"the program '{name}' was not found on node {node} (PATH is {path})");
     }
 
-    private static string Check(string file, string node)
+    private static string EnsureExecutable(string file, string node)
     {
         if (File.Exists(file) && LibC.access(file, LibC.CanExecute) == 0) return file;
         if (Directory.Exists(file)) throw new CannotStartException($"'{file}' on node {node} is a directory, not a program");

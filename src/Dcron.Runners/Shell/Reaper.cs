@@ -18,7 +18,7 @@ internal static class Reaper
         if (Volatile.Read(ref signal) is not null) return;
         var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => CollectEnded());
         if (Interlocked.CompareExchange(ref signal, mine, null) is not null) mine.Dispose();
-        else if (Session.IsKnown) _ = WeighAsync();
+        else if (Session.CanListProcesses) _ = SampleMemoryAsync();
     }
 
     public static void Watch(UnixChild child)
@@ -28,7 +28,7 @@ internal static class Reaper
         Collect(child);
     }
 
-    private static async Task WeighAsync()
+    private static async Task SampleMemoryAsync()
     {
         using var timer = new PeriodicTimer(Supervisor.MemoryInterval, TimeProvider.System);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
@@ -36,7 +36,7 @@ internal static class Reaper
             if (!Children.Any(child => child.Value.SamplesMemory)) continue;
             try
             {
-                foreach (var (session, bytes) in Session.MemoryOf(Children.ContainsKey)) Children.GetValueOrDefault(session)?.Held(bytes);
+                foreach (var (session, bytes) in Session.MeasureMemory(Children.ContainsKey)) Children.GetValueOrDefault(session)?.RecordMemory(bytes);
             }
             catch (IOException)
             {
@@ -48,7 +48,7 @@ internal static class Reaper
     // Signals coalesce, so one SIGCHLD may cover many children.
     private static void CollectEnded()
     {
-        while (LibC.AnyEnded() is var pid and not 0)
+        while (LibC.FindExitedChild() is var pid and not 0)
         {
             if (Children.TryGetValue(pid, out var child) && Collect(child)) continue;
             // An unregistered child hides the others from waitid, so check each registered one.

@@ -8,33 +8,33 @@ public static class Session
 {
     private const int MaxPasses = 20;
 
-    private static readonly TimeSpan Fresh = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan CacheLifetime = TimeSpan.FromMilliseconds(100);
     private static readonly Lock Gate = new();
     private static Dictionary<int, long>? pages;
     private static long pagesReadAt;
 
     /// <summary>Whether processes that left the session leader's process group can be found.</summary>
-    public static bool IsKnown => Unix.Current.HasProc;
+    public static bool CanListProcesses => Unix.Current.HasProc;
 
     /// <summary>The session's recent memory use in bytes. Shared pages count once per process.</summary>
-    public static long Memory(int session) => Lately().GetValueOrDefault(session) * Environment.SystemPageSize;
+    public static long GetCachedMemory(int session) => GetCachedPages().GetValueOrDefault(session) * Environment.SystemPageSize;
 
     /// <summary>The current memory use in bytes of the selected sessions.</summary>
-    public static IEnumerable<KeyValuePair<int, long>> MemoryOf(Func<int, bool> isWanted) =>
-        All(isWanted).AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
+    public static IEnumerable<KeyValuePair<int, long>> MeasureMemory(Func<int, bool> isWanted) =>
+        EnumerateProcesses(isWanted).AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
 
-    public static bool HasProcesses(int session) => Processes(session).Any(p => p.Runs);
+    public static bool HasProcesses(int session) => Processes(session).Any(p => p.IsRunning);
 
     /// <summary>Whether the leader or any other process of its session still runs. The leader's pid cannot be reused while this is true.</summary>
-    public static bool HasRemains(ProcessIdentity first, Unix unix) =>
-        ProcessIdentity.Of(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
+    public static bool HasSurvivors(ProcessIdentity first, Unix unix) =>
+        ProcessIdentity.Find(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
 
     /// <summary>Whether a session still has processes after its leader has exited. A new process with the leader's pid proves that it has none.</summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
-        unix.HasProc ? ProcessStat.Of(session) is not { Runs: true } && HasProcesses(session) : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
+        unix.HasProc ? ProcessStat.Find(session) is not { IsRunning: true } && HasProcesses(session) : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
-    /// <summary>All running session leaders on this machine. Empty if <see cref="IsKnown"/> is false.</summary>
-    public static IEnumerable<ProcessStat> Leaders() => IsKnown ? All().Where(p => p.Pid == p.Session && p.Runs) : [];
+    /// <summary>All running session leaders on this machine. Empty if <see cref="CanListProcesses"/> is false.</summary>
+    public static IEnumerable<ProcessStat> Leaders() => CanListProcesses ? EnumerateProcesses().Where(p => p.Pid == p.Session && p.IsRunning) : [];
 
     /// <summary>Signals all processes of the session. The caller must ensure that the id has not been reused.</summary>
     /// <param name="session">The session leader's pid.</param>
@@ -49,32 +49,32 @@ public static class Session
         // Repeat SIGKILL, because a process may have forked since the list was read. Other signals are sent once.
         for (var pass = 0; pass < (signal == LibC.SigKill ? MaxPasses : 1); pass++)
         {
-            var others = Processes(session).Where(p => p.Group != session && p.Runs).ToList();
+            var others = Processes(session).Where(p => p.Group != session && p.IsRunning).ToList();
             if (others.Count == 0) return;
             foreach (var process in others) _ = LibC.kill(process.Pid, signal);
         }
     }
 
-    private static IEnumerable<ProcessStat> Processes(int session) => All(its => its == session).Where(p => p.Session == session);
+    private static IEnumerable<ProcessStat> Processes(int session) => EnumerateProcesses(its => its == session).Where(p => p.Session == session);
 
     // Filter with getsid first. It is much cheaper than reading a /proc file per process, and a replacing run waits for this scan.
-    private static IEnumerable<ProcessStat> All(Func<int, bool>? isWanted = null)
+    private static IEnumerable<ProcessStat> EnumerateProcesses(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)) continue;
             if (isWanted is not null && LibC.getsid(pid) is >= 0 and var its && !isWanted(its)) continue;
-            if (ProcessStat.Of(pid) is { } process) yield return process;
+            if (ProcessStat.Find(pid) is { } process) yield return process;
         }
     }
 
     // Hundreds of jobs may have a memory limit, so they share one cached scan.
-    private static IReadOnlyDictionary<int, long> Lately()
+    private static IReadOnlyDictionary<int, long> GetCachedPages()
     {
         lock (Gate)
         {
-            if (pages is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < Fresh) return pages;
-            pages = All().GroupBy(p => p.Session).ToDictionary(g => g.Key, g => g.Sum(p => p.Pages));
+            if (pages is not null && TimeProvider.System.GetElapsedTime(pagesReadAt) < CacheLifetime) return pages;
+            pages = EnumerateProcesses().GroupBy(p => p.Session).ToDictionary(g => g.Key, g => g.Sum(p => p.Pages));
             pagesReadAt = TimeProvider.System.GetTimestamp();
             return pages;
         }

@@ -27,9 +27,9 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         try
         {
-            var command = await SetUpStep.RunAsync(run, () => CommandOf(run), stop);
+            var command = await SetUpStep.RunAsync(run, () => CreateCommand(run), stop);
             if (shims is not null) return await shims.RunAsync(command, run, stop);
-            var supervisor = new Supervisor(command, run.Output, run.Clock) { Began = run.Began, Used = run.Used };
+            var supervisor = new Supervisor(command, run.Output, run.Clock) { OnProcessStarted = run.OnProcessStarted, OnResourceUsage = run.OnResourceUsage };
             var end = await supervisor.RunAsync(stop, run.Kill);
             await supervisor.MailAsync(end, run.Kill);
             return end;
@@ -42,13 +42,13 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     /// <summary>The secrets that this run inherits from the node, for masking. A run with cron's environment inherits none.</summary>
     internal byte[][] InheritedSecrets(Run run) =>
-        run.Cron is { InheritsEnvironment: false } ? [] : Variables.SecretsIn(run.Rules.Inherited, isContainer: run.Cron is not null);
+        run.Cron is { InheritsEnvironment: false } ? [] : Variables.GetSecretForms(run.Rules.Inherited, isContainer: run.Cron is not null);
 
-    private Command CommandOf(Run run) =>
-        new(Launch.Of((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
+    private Command CreateCommand(Run run) =>
+        new(Launch.Create((ShellWork)run.Attempt.Work, run, Variables, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
         {
             Masking = run.Masking,
             OutputFiles = run.OutputFiles,
-            Mail = CronMail.Of((ShellWork)run.Attempt.Work, run),
+            Mail = CronMail.ForRun((ShellWork)run.Attempt.Work, run),
         };
 }

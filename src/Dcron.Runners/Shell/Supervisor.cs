@@ -20,16 +20,16 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
 
     // A .NET timer supports at most about 49 days.
-    private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(40);
+    private static readonly TimeSpan MaxKillGrace = TimeSpan.FromDays(40);
 
     // Without a sendmail, it only matters whether there is any output.
     private readonly OutputSpool? mailBody = command.Mail is { } mail ? new(mail.Sendmail is null ? 1 : mail.Limit) : null;
 
-    /// <inheritdoc cref="Run.Began"/>
-    public Action<int>? Began { get; init; }
+    /// <inheritdoc cref="Run.OnProcessStarted"/>
+    public Action<int>? OnProcessStarted { get; init; }
 
-    /// <inheritdoc cref="Run.Used"/>
-    public Action<ResourceUsage>? Used { get; init; }
+    /// <inheritdoc cref="Run.OnResourceUsage"/>
+    public Action<ResourceUsage>? OnResourceUsage { get; init; }
 
     /// <summary>After the run, completes when leftover processes have closed the output and sendmail has exited.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
@@ -46,7 +46,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         output.Spool = null;
         if (command.Masking is not { } masking) return end;
         output.Append(masking.Notice);
-        return end with { Reason = Hide(end.Reason) };
+        return end with { Reason = MaskSecrets(end.Reason) };
     }
 
     /// <summary>Mails the output. It is separate from the run, so that sendmail affects neither the outcome nor the end time.</summary>
@@ -57,19 +57,19 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         // Starting a process blocks its thread.
         var sending = Task.Run(() => SendAsync(command.Mail!, end), CancellationToken.None);
         OutputClosed = Task.WhenAll(OutputClosed, sending);
-        await ((Task)sending).WaitAsync(MailDelivery.Patience, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await ((Task)sending).WaitAsync(MailDelivery.ResultWait, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (!sending.IsCompleted) output.Append($"\n{OutputNotes.MailPending}sendmail is still running; check the mail log]\n");
-        else if (await sending is { } problem) output.Append($"\n{OutputNotes.NotMailed}{Hide(problem)}]\n");
+        else if (await sending is { } problem) output.Append($"\n{OutputNotes.NotMailed}{MaskSecrets(problem)}]\n");
     }
 
     private async Task<string?> SendAsync(CronMail mail, RunEnd end)
     {
         using var body = mailBody!;
         if (mail.OnlyFailures && end.Outcome == Outcome.Succeeded) return null;
-        return mail.Sendmail is { } sendmail ? await MailDelivery.SendAsync(sendmail, Hide(mail.Headers), body, clock) : mail.Problem;
+        return mail.Sendmail is { } sendmail ? await MailDelivery.SendAsync(sendmail, MaskSecrets(mail.Headers), body, clock) : mail.Problem;
     }
 
-    private string Hide(string text) => command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
+    private string MaskSecrets(string text) => command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
 
     private async Task<RunEnd> StartAsync(CancellationToken stop, CancellationToken kill)
     {
@@ -79,11 +79,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
             using var child = command.Launch.Pam is { } pam && !OperatingSystem.IsWindows()
                 ? await PamWrapper.StartAsync(command.Launch, pam, stop)
                 : ChildProcess.Start(command.Launch);
-            Began?.Invoke(child.Pid);
+            OnProcessStarted?.Invoke(child.Pid);
             using var cgroup = Confine(child, command.Limits);
-            var end = await AttendAsync(child, stop, kill);
+            var end = await SuperviseAsync(child, stop, kill);
             if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded) cgroup?.Kill();
-            return end.Outcome == Outcome.Failed && (cgroup?.Reached ?? OutOfTime(await child.Exited, command.Limits)) is { } limit
+            return end.Outcome == Outcome.Failed && (cgroup?.ExceededLimit ?? DescribeExceededCpuTime(await child.Exited, command.Limits)) is { } limit
                 ? end with { Reason = $"{end.Reason}: {limit}" }
                 : end;
         }
@@ -107,39 +107,39 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     }
 
     // A shell reports its command's fatal signal as exit code 128 + signal.
-    private static string? OutOfTime(ChildExit exit, AttemptLimits limits) =>
+    private static string? DescribeExceededCpuTime(ChildExit exit, AttemptLimits limits) =>
         limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
             ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.Section}.cpu-time"
             : null;
 
-    private async Task<RunEnd> AttendAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
+    private async Task<RunEnd> SuperviseAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         var launch = command.Launch;
         using var ended = new CancellationTokenSource();
         var pipes = StartReading(child, launch);
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
-        var feeding = child.Input is { } input ? FeedAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
+        var feeding = child.Input is { } input ? WriteInputAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
 
         var stopped = await WaitAsync(child, stop, kill);
         var exit = await child.Exited;
-        if (exit.Usage is { } usage) Used?.Invoke(usage);
+        if (exit.Usage is { } usage) OnResourceUsage?.Invoke(usage);
         await FinishReadingAsync(pipes);
         await ended.CancelAsync();
         await feeding;
         // A command that succeeded just before the memory kill still counts as successful.
-        return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, output);
+        return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : ToResult(exit, stopped, launch, output);
     }
 
     private List<OutputPipe> StartReading(ChildProcess child, Launch launch)
     {
         var backlog = child.Output.Count > 1 && !OperatingSystem.IsWindows() ? new PipeBacklog(child.Output[0]) : null;
-        List<OutputPipe> pipes = [new(child.Output[0], OutputOf(launch, isStderr: false), output.Files, clock, own: backlog)];
-        if (child.Output is [_, var stderr]) pipes.Add(new(stderr, OutputOf(launch, isStderr: true), output.Files, clock, ahead: backlog));
+        List<OutputPipe> pipes = [new(child.Output[0], CreateStreamOutput(launch, isStderr: false), output.Files, clock, own: backlog)];
+        if (child.Output is [_, var stderr]) pipes.Add(new(stderr, CreateStreamOutput(launch, isStderr: true), output.Files, clock, ahead: backlog));
         return pipes;
     }
 
-    private EncodedOutput OutputOf(Launch launch, bool isStderr) =>
+    private EncodedOutput CreateStreamOutput(Launch launch, bool isStderr) =>
         new(launch.OutputEncoding, launch.MarkStderr ? [] : [output])
         {
             Lines = launch.MarkStderr ? new MarkedLines(output, isStderr ? ShellWork.StderrMark : "") : null,
@@ -172,11 +172,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <summary>Waits for the main process or, after a stop request, for the whole tree. Returns how it was stopped, or null if it exited on its own.</summary>
     private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
-        await Task.WhenAny(child.Exited, WhenAsked(stop, out var registration));
+        await Task.WhenAny(child.Exited, WhenCanceled(stop, out var registration));
         await registration.DisposeAsync();
         if (child.Exited.IsCompleted || !child.Terminate()) return null;
 
-        var grace = command.KillGrace < LongestGrace ? command.KillGrace : LongestGrace;
+        var grace = command.KillGrace < MaxKillGrace ? command.KillGrace : MaxKillGrace;
         try
         {
             await child.AllEndedAsync().WaitAsync(grace, clock, kill);
@@ -193,7 +193,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return "when it was stopped";
     }
 
-    private static Task WhenAsked(CancellationToken stop, out CancellationTokenRegistration registration)
+    private static Task WhenCanceled(CancellationToken stop, out CancellationTokenRegistration registration)
     {
         var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         registration = stop.UnsafeRegister(static state => ((TaskCompletionSource)state!).TrySetResult(), asked);
@@ -202,13 +202,13 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     private async Task FinishReadingAsync(List<OutputPipe> pipes)
     {
-        output.Files?.ExpectRest();
+        output.Files?.PrepareForFinalOutput();
         // A background process may keep the pipe open, but the attempt has ended.
         await OutputClosed.WaitCountedAsync(OutputGrace, clock);
-        foreach (var pipe in pipes) pipe.Forget();
+        foreach (var pipe in pipes) pipe.StopCapturing();
     }
 
-    private static async Task FeedAsync(Stream to, string text, CancellationToken ended)
+    private static async Task WriteInputAsync(Stream to, string text, CancellationToken ended)
     {
         try
         {
@@ -224,14 +224,14 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         }
     }
 
-    private static RunEnd End(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
+    private static RunEnd ToResult(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
     {
         if (exit.StartFailure is { } why) return RunEnd.Failed($"not started: {why}");
         if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
         if (exit.Code is 0) return RunEnd.Succeeded(0);
         // A wrapper that fails before the command starts may exit with a code that the job lists as a success.
-        if (exit.Code is { } code && launch.SuccessExitCodes.Contains(code) && RunAs.Failure(exit, output) is null) return RunEnd.Succeeded(code);
-        return launch.RunAsUser is { } user && RunAs.Failure(exit, output) is { } failure
+        if (exit.Code is { } code && launch.SuccessExitCodes.Contains(code) && RunAs.FindLaunchError(exit, output) is null) return RunEnd.Succeeded(code);
+        return launch.RunAsUser is { } user && RunAs.FindLaunchError(exit, output) is { } failure
             ? RunEnd.Failed($"not started as '{user}': {failure}")
             : RunEnd.Failed(exit.Reason, exit.Code);
     }

@@ -18,7 +18,7 @@ internal sealed class UnixChild : ChildProcess
     private readonly Unix unix;
     private Stream output;
     private Stream? errors;
-    private long mostHeld;
+    private long peakMemory;
     private bool reaped;
     private bool isStopping;
     private bool isGrandchild;
@@ -34,7 +34,7 @@ internal sealed class UnixChild : ChildProcess
     public override Stream? Input => this.input;
     public override Task<ChildExit> Exited => exited.Task;
 
-    public override long? Memory => unix.HasProc ? Session.Memory(Pid) : null;
+    public override long? Memory => unix.HasProc ? Session.GetCachedMemory(Pid) : null;
 
     public static new UnixChild Start(Launch launch)
     {
@@ -48,7 +48,7 @@ internal sealed class UnixChild : ChildProcess
             var pid = Spawn(launch, output, errors, input);
             var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, SamplesMemory = launch.SamplesMemory };
             Reaper.Watch(child);
-            if (child.Exited.IsCompleted) child.output = Drained(output);
+            if (child.Exited.IsCompleted) child.output = DrainIfClosed(output);
             (output, errors, input) = (null, null, null);
             return child;
         }
@@ -74,7 +74,7 @@ internal sealed class UnixChild : ChildProcess
     }
 
     // On a busy machine, most short commands have already exited. Reading synchronously avoids wrapping the pipe in a socket, which costs a sixth of the runner's CPU.
-    private static Stream Drained(AnonymousPipeServerStream pipe)
+    private static Stream DrainIfClosed(AnonymousPipeServerStream pipe)
     {
         var handle = (int)pipe.SafePipeHandle.DangerousGetHandle();
         if (!LibC.HasNoWriter(handle)) return pipe;
@@ -87,7 +87,7 @@ internal sealed class UnixChild : ChildProcess
     }
 
     /// <summary>Transfers the streams to a child of this process that leads its own session. Its exit must be reported through <see cref="ReportEnd"/>.</summary>
-    public UnixChild FollowChild(int pid)
+    public UnixChild TrackGrandchild(int pid)
     {
         var child = new UnixChild(pid, output, input, unix) { errors = errors, SamplesMemory = true, isGrandchild = true };
         Reaper.Watch(child);
@@ -96,22 +96,22 @@ internal sealed class UnixChild : ChildProcess
 
     public void ReportEnd(ChildExit exit, Rusage? used)
     {
-        lock (gate) (reaped, exit) = (true, exit with { Usage = used is { } known ? UsageOf(known) : null });
+        lock (gate) (reaped, exit) = (true, exit with { Usage = used is { } known ? ToResourceUsage(known) : null });
         Reaper.Collect(this);
         exited.TrySetResult(exit);
     }
 
     /// <summary>Records a memory sample of the process tree.</summary>
-    public void Held(long bytes)
+    public void RecordMemory(long bytes)
     {
-        lock (gate) mostHeld = Math.Max(mostHeld, bytes);
+        lock (gate) peakMemory = Math.Max(peakMemory, bytes);
     }
 
     public override bool Terminate()
     {
         lock (gate)
         {
-            if (reaped || (isGrandchild ? ProcessStat.Of(Pid) is null : LibC.HasEnded(Pid))) return false;
+            if (reaped || (isGrandchild ? ProcessStat.Find(Pid) is null : LibC.HasEnded(Pid))) return false;
             isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
             Session.Signal(Pid, unix.SigCont, unix); // a suspended process would not handle SIGTERM
@@ -152,14 +152,14 @@ internal sealed class UnixChild : ChildProcess
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0) return false;
             reaped = true;
-            exit = answer == Pid ? ChildExit.OfStatus(status) with { Usage = UsageOf(used) } : ChildExit.Unknown;
+            exit = answer == Pid ? ChildExit.FromWaitStatus(status) with { Usage = ToResourceUsage(used) } : ChildExit.Unknown;
         }
 
         exited.TrySetResult(exit);
         return true;
     }
 
-    private ResourceUsage UsageOf(Rusage used) => new(used.Cpu, Math.Max(mostHeld, used.PeakOfChild(unix)) is > 0 and var peak ? peak : null);
+    private ResourceUsage ToResourceUsage(Rusage used) => new(used.Cpu, Math.Max(peakMemory, used.GetChildPeakMemory(unix)) is > 0 and var peak ? peak : null);
 
     public override void Dispose()
     {

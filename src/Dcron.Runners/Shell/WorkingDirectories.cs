@@ -9,12 +9,12 @@ internal static class WorkingDirectories
 {
     /// <summary>Computes the directory without accessing it.</summary>
     /// <returns>The directory, and a fallback in case it cannot be entered. With a null fallback, the command then fails to start.</returns>
-    public static (string Directory, string? Fallback) Of(ShellWork work, Account? account, bool isLikeCron)
+    public static (string Directory, string? Fallback) Resolve(ShellWork work, Account? account, bool isLikeCron)
     {
-        var asked = work.WorkingDirectory ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeFolder);
+        var asked = work.WorkingDirectory ?? (account is null ? Environment.CurrentDirectory : ShellWork.HomeDirectory);
         // Like login, fall back to the root directory if the home directory does not exist, as for the user "nobody".
-        var fallback = isLikeCron ? CronEnvironment.FallbackDirectory : asked == ShellWork.HomeFolder ? "/" : null;
-        if (asked == ShellWork.HomeFolder) return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
+        var fallback = isLikeCron ? CronEnvironment.FallbackDirectory : asked == ShellWork.HomeDirectory ? "/" : null;
+        if (asked == ShellWork.HomeDirectory) return (HomeOf(account) is var home && Path.IsPathFullyQualified(home) ? home : "/", fallback);
 
         if (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar)) asked = HomeOf(account) + asked[1..];
         return (isLikeCron ? Path.GetFullPath(asked, CronEnvironment.FallbackDirectory) : Path.GetFullPath(asked), fallback);
@@ -35,6 +35,6 @@ internal static class WorkingDirectories
     private static string HomeOf(Account? account)
     {
         if (OperatingSystem.IsWindows()) return Environment.GetFolderPath(Environment.SpecialFolder.UserProfile);
-        return (account ?? Account.FindNodesOwn())?.Home ?? "/";
+        return (account ?? Account.FindNodeUser())?.Home ?? "/";
     }
 }

@@ -9,9 +9,9 @@ namespace Dcron.Runners.Sidecars;
 public sealed class SidecarProcess
 {
     // Waits until the pid file is written, so that a crash in between cannot leave an untracked server.
-    private const string OnceNoted = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
+    private const string GatedStartScript = """read -r noted && exec "$@" >>"$0" 2>&1 </dev/null""";
 
-    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(50);
 
     private readonly ProcessIdentity identity;
     private readonly string pidFile;
@@ -47,15 +47,15 @@ public sealed class SidecarProcess
             {
                 start.CreateNoWindow = true;
                 using var process = Process.Start(start)!;
-                return Note(process.Id, pidFile, mark);
+                return WritePidFile(process.Id, pidFile, mark);
             }
 
             var environment = start.Environment.ToDictionary(e => e.Key, e => e.Value ?? "");
             var child = ChildProcess.Start(
-                new Launch("/bin/sh", ["-c", OnceNoted, logFile, start.FileName, .. start.ArgumentList], null, start.WorkingDirectory, environment, ""));
+                new Launch("/bin/sh", ["-c", GatedStartScript, logFile, start.FileName, .. start.ArgumentList], null, start.WorkingDirectory, environment, ""));
             using var output = child.Output[0];
             using var input = child.Input!;
-            var sidecar = Note(child.Pid, pidFile, mark);
+            var sidecar = WritePidFile(child.Pid, pidFile, mark);
             input.WriteByte((byte)'\n');
             return sidecar;
         }
@@ -70,15 +70,15 @@ public sealed class SidecarProcess
     {
         var began = clock.GetTimestamp();
         Signal(LibC.SigTerm);
-        while (IsAlive && clock.GetElapsedTime(began) < grace) await Task.Delay(LookAgain, clock);
+        while (IsAlive && clock.GetElapsedTime(began) < grace) await Task.Delay(PollInterval, clock);
         Signal(LibC.SigKill);
-        while (IsAlive) await Task.Delay(LookAgain, clock);
+        while (IsAlive) await Task.Delay(PollInterval, clock);
         File.Delete(pidFile);
     }
 
-    private static SidecarProcess Note(int pid, string pidFile, string mark)
+    private static SidecarProcess WritePidFile(int pid, string pidFile, string mark)
     {
-        var identity = ProcessIdentity.Of(pid) ?? new ProcessIdentity(pid, 0);
+        var identity = ProcessIdentity.Find(pid) ?? new ProcessIdentity(pid, 0);
         PrivateFile.Write(pidFile, $"{pid} {identity.Started} {Boot} {mark}");
         return new SidecarProcess(identity, pidFile, mark);
     }

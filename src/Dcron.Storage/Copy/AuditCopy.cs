@@ -8,26 +8,26 @@ namespace Dcron.Storage.Copy;
 /// <summary>Copies the audit log, which is kept in the same store as the journal.</summary>
 internal sealed class AuditCopy(StorageOptions to) : ICopyPart
 {
-    private const int Page = 50;
+    private const int PageSize = 50;
 
-    private readonly IAuditStore source = AuditStore.Of(to with { Journal = new SqlStore(SqlStore.Sqlite, "") });
-    private readonly IAuditStore target = AuditStore.Of(to);
+    private readonly IAuditStore source = AuditStore.Create(to with { Journal = new SqlStore(SqlStore.Sqlite, "") });
+    private readonly IAuditStore target = AuditStore.Create(to);
 
     public string Name => "audit";
 
     public async Task WriteAsync(CancellationToken cancel)
     {
-        for (string? last = null; await source.ReadAsync(null, last, Page, cancel) is { Count: > 0 } page; last = page[^1].Id)
+        for (string? last = null; await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page; last = page[^1].Id)
             await target.WriteAsync(page, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
         var count = 0L;
-        for (string? last = null; await source.ReadAsync(null, last, Page, cancel) is { Count: > 0 } page; last = page[^1].Id)
+        for (string? last = null; await source.ReadAsync(null, last, PageSize, cancel) is { Count: > 0 } page; last = page[^1].Id)
         {
-            var found = await target.ReadAsync(null, last, Page, cancel);
-            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.Differs($"the audit log from {page[^1].Id} to {page[0].Id}");
+            var found = await target.ReadAsync(null, last, PageSize, cancel);
+            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.VerificationFailed($"the audit log from {page[^1].Id} to {page[0].Id}");
             count += page.Count;
         }
 

@@ -11,16 +11,16 @@ namespace Dcron.Storage.Copy;
 internal abstract class CopyTarget
 {
     /// <summary>The server's location for messages, without a password.</summary>
-    public abstract string Where { get; }
+    public abstract string Location { get; }
 
     public abstract string HowToEmpty { get; }
 
     /// <summary>Returns the journal's server, followed by the history's if it is different.</summary>
-    public static IReadOnlyList<CopyTarget> Of(StorageOptions config, bool withHistory)
+    public static IReadOnlyList<CopyTarget> ForStorage(StorageOptions config, bool withHistory)
     {
         SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
         var servers = stores.Where(s => s is not { IsSqlite: true }).Select(s => s?.ConnectionString).Distinct();
-        return [.. servers.Select(s => s is null ? (CopyTarget)new InEtcd(config.Etcd!.Settings) : new InPostgreSql(s))];
+        return [.. servers.Select(s => s is null ? (CopyTarget)new EtcdTarget(config.Etcd!.Settings) : new PostgreSqlTarget(s))];
     }
 
     /// <summary>Returns null if there is no marker.</summary>
@@ -36,39 +36,39 @@ internal abstract class CopyTarget
 
     public abstract Task UnmarkAsync(CancellationToken cancel);
 
-    private sealed class InEtcd(EtcdSettings settings) : CopyTarget
+    private sealed class EtcdTarget(EtcdSettings settings) : CopyTarget
     {
         private readonly ByteString all = ByteString.CopyFromUtf8(settings.KeyPrefix);
         private readonly ByteString mark = ByteString.CopyFromUtf8(settings.KeyPrefix + "copy");
 
-        public override string Where => settings.ToString();
+        public override string Location => settings.ToString();
 
         public override string HowToEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
-            (await AskAsync(r => r.Read(new RangeRequest { Key = mark }), cancel)).Responses[0].ResponseRange.Kvs.SingleOrDefault()?.Value.ToStringUtf8();
+            (await RunTransactionAsync(r => r.Read(new RangeRequest { Key = mark }), cancel)).Responses[0].ResponseRange.Kvs.SingleOrDefault()?.Value.ToStringUtf8();
 
         public override async Task<bool> IsEmptyAsync(CancellationToken cancel)
         {
-            var count = new RangeRequest { Key = all, RangeEnd = EtcdHistoryKeys.EndOf(all), CountOnly = true };
-            return (await AskAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
+            var count = new RangeRequest { Key = all, RangeEnd = EtcdHistoryKeys.PrefixEnd(all), CountOnly = true };
+            return (await RunTransactionAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
         }
 
-        public override Task MarkAsync(string source, CancellationToken cancel) => AskAsync(request =>
+        public override Task MarkAsync(string source, CancellationToken cancel) => RunTransactionAsync(request =>
         {
-            request.Unchanged(mark, 0);
+            request.RequireRevision(mark, 0);
             request.Put(mark, ByteString.CopyFromUtf8(source));
         }, cancel);
 
-        public override Task ClearAsync(CancellationToken cancel) => AskAsync(request =>
+        public override Task ClearAsync(CancellationToken cancel) => RunTransactionAsync(request =>
         {
             request.Delete(all, mark);
-            request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.EndOf(all));
+            request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.PrefixEnd(all));
         }, cancel);
 
-        public override Task UnmarkAsync(CancellationToken cancel) => AskAsync(request => request.Delete(mark), cancel);
+        public override Task UnmarkAsync(CancellationToken cancel) => RunTransactionAsync(request => request.Delete(mark), cancel);
 
-        private async Task<TxnResponse> AskAsync(Action<TxnRequest> fill, CancellationToken cancel)
+        private async Task<TxnResponse> RunTransactionAsync(Action<TxnRequest> fill, CancellationToken cancel)
         {
             var request = new TxnRequest();
             fill(request);
@@ -77,34 +77,34 @@ internal abstract class CopyTarget
         }
     }
 
-    private sealed class InPostgreSql(string connectionString) : CopyTarget
+    private sealed class PostgreSqlTarget(string connectionString) : CopyTarget
     {
         private const string Tables = """
             SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() AND tablename <> 'dcron_copy'
             AND (tablename IN ('journal', 'journal_metadata', 'snapshot') OR starts_with(tablename, 'dcron_'))
             """;
 
-        public override string Where => $"PostgreSQL ({Redaction.HideInConnectionString(connectionString)})";
+        public override string Location => $"PostgreSQL ({Redaction.HideInConnectionString(connectionString)})";
 
         public override string HowToEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
-            await AskAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is [] ? null
-            : (await AskAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
+            await QueryAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is [] ? null
+            : (await QueryAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
 
-        public override async Task<bool> IsEmptyAsync(CancellationToken cancel) => await AskAsync(Tables, cancel) is [];
+        public override async Task<bool> IsEmptyAsync(CancellationToken cancel) => await QueryAsync(Tables, cancel) is [];
 
         public override Task MarkAsync(string source, CancellationToken cancel) =>
-            AskAsync("CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source", cancel, ("source", source));
+            QueryAsync("CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source", cancel, ("source", source));
 
         public override async Task ClearAsync(CancellationToken cancel)
         {
-            if (await AskAsync(Tables, cancel) is { Count: > 0 } tables) await AskAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
+            if (await QueryAsync(Tables, cancel) is { Count: > 0 } tables) await QueryAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
         }
 
-        public override Task UnmarkAsync(CancellationToken cancel) => AskAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
+        public override Task UnmarkAsync(CancellationToken cancel) => QueryAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
 
-        private async Task<List<string>> AskAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
+        private async Task<List<string>> QueryAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
         {
             await using var database = new PostgreSqlHistory(connectionString);
             return await database.WriteAsync(transaction => transaction.QueryAsync(sql, row => row.GetString(0), cancel, parameters), cancel);

@@ -14,10 +14,10 @@ namespace Dcron.Storage.Copy;
 /// <summary>Copies attempts with their output, skips and each job's trim point. Without the trim point, old due times would look unaccounted for.</summary>
 internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
 {
-    private const int Page = 100;
+    private const int PageSize = 100;
 
     private readonly SqliteHistory source = new(to.DataDir);
-    private readonly IRowStore target = HistoryStore.Of(to).Rows;
+    private readonly IRowStore target = HistoryStore.Create(to).Rows;
     private int shortened;
 
     public string Name => "history";
@@ -52,24 +52,24 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     {
         await target.InitializeAsync(cancel);
         await target.RaiseFormatAsync(await HistorySchema.ReadFormatAsync(source, cancel), cancel);
-        await PagesAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(RecordOf)], [], cancel), cancel);
-        await PagesAsync<SkipRow>(page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel), cancel);
-        await PagesAsync<TrimmedRow>(
+        await ForEachPageAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(ToRecord)], [], cancel), cancel);
+        await ForEachPageAsync<SkipRow>(page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel), cancel);
+        await ForEachPageAsync<TrimmedRow>(
             page => target is EtcdExecutionStore etcd ? etcd.MarkTrimmedAsync(page, cancel) : ((SqlExecutionStore)target).MarkTrimmedAsync(page, cancel),
             cancel);
         var packs = new SqlPackStore(source);
-        if (await packs.HorizonAsync(cancel) is { } horizon) await target.Packs.ExtendAsync(horizon, cancel);
-        await foreach (var some in AllAsync(packs, cancel).Chunk(Page).WithCancellation(cancel)) await target.Packs.ReplaceAsync([], some, cancel);
+        if (await packs.HorizonAsync(cancel) is { } horizon) await target.Packs.ExtendHorizonAsync(horizon, cancel);
+        await foreach (var some in ReadAllPacksAsync(packs, cancel).Chunk(PageSize).WithCancellation(cancel)) await target.Packs.ReplaceAsync([], some, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
         var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
-        var attempts = await PagesAsync<AttemptRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
-        var skips = await PagesAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
-        await PagesAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
-        var packs = await PrintsAsync(new SqlPackStore(source), cancel);
-        if (!packs.SetEquals(await PrintsAsync(target.Packs, cancel))) throw ICopyPart.Differs("an execution pack");
+        var attempts = await ForEachPageAsync<AttemptRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var skips = await ForEachPageAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        await ForEachPageAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var packs = await GetFingerprintsAsync(new SqlPackStore(source), cancel);
+        if (!packs.SetEquals(await GetFingerprintsAsync(target.Packs, cancel))) throw ICopyPart.VerificationFailed("an execution pack");
         return $"attempts with output {attempts}, skips {skips}"
             + (packs.Count > 0 ? $", execution packs {packs.Count}" : "")
             + (shortened > 0 ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortened}" : "");
@@ -81,52 +81,52 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         await target.DisposeAsync();
     }
 
-    private static async IAsyncEnumerable<Pack> AllAsync(IPackStore packs, [EnumeratorCancellation] CancellationToken cancel)
+    private static async IAsyncEnumerable<Pack> ReadAllPacksAsync(IPackStore packs, [EnumeratorCancellation] CancellationToken cancel)
     {
         if (await packs.HorizonAsync(cancel) is not { } horizon) yield break;
         for (var shelf = 0; shelf < Shelves.Count; shelf++)
             await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel)) yield return pack;
     }
 
-    private static async Task<HashSet<string>> PrintsAsync(IPackStore packs, CancellationToken cancel)
+    private static async Task<HashSet<string>> GetFingerprintsAsync(IPackStore packs, CancellationToken cancel)
     {
         var prints = new HashSet<string>();
-        await foreach (var p in AllAsync(packs, cancel)) prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
+        await foreach (var p in ReadAllPacksAsync(packs, cancel)) prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
         return prints;
     }
 
-    private static AttemptRecord RecordOf(AttemptRow row) => AttemptRow.Group([row]).Single().Attempts[0];
+    private static AttemptRecord ToRecord(AttemptRow row) => AttemptRow.Group([row]).Single().Attempts[0];
 
     private async ValueTask CheckAsync(AttemptRow row, CancellationToken cancel)
     {
-        var record = RecordOf(row);
-        var wanted = AttemptRow.Of(record);
-        var found = (await target.FindAsync(record.Id.Execution, cancel))?.Attempts.Where(a => a.Id == record.Id).Select(AttemptRow.Of).FirstOrDefault();
+        var record = ToRecord(row);
+        var wanted = AttemptRow.From(record);
+        var found = (await target.FindAsync(record.Id.Execution, cancel))?.Attempts.Where(a => a.Id == record.Id).Select(AttemptRow.From).FirstOrDefault();
         if (found == wanted) return;
         if (wanted.Request is null || found != wanted with { Request = StoredRequest.Shorten(wanted.Request) })
-            throw ICopyPart.Differs($"the execution {record.Id.Execution}");
+            throw ICopyPart.VerificationFailed($"the execution {record.Id.Execution}");
         Interlocked.Increment(ref shortened);
     }
 
     private async ValueTask CheckAsync(SkipRow row, CancellationToken cancel)
     {
-        if (!(await AroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.Of).Contains(row)) throw ICopyPart.Differs($"a skip of {row.Job}");
+        if (!(await ReadTargetAroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.From).Contains(row)) throw ICopyPart.VerificationFailed($"a skip of {row.Job}");
     }
 
     private async ValueTask CheckAsync(TrimmedRow row, CancellationToken cancel)
     {
-        if ((await AroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
-            throw ICopyPart.Differs($"the start of the history of {row.Job}");
+        if ((await ReadTargetAroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
+            throw ICopyPart.VerificationFailed($"the start of the history of {row.Job}");
     }
 
-    private Task<RecordedRange> AroundAsync(string job, long millis, CancellationToken cancel) =>
+    private Task<RecordedRange> ReadTargetAroundAsync(string job, long millis, CancellationToken cancel) =>
         target.ReadRangeAsync(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(millis - 1), DateTimeOffset.FromUnixTimeMilliseconds(millis + 1), cancel);
 
-    private Task<long> PagesAsync<T>(Func<T[], Task> take, CancellationToken cancel)
+    private Task<long> ForEachPageAsync<T>(Func<T[], Task> take, CancellationToken cancel)
         where T : class => source.ReadAsync(async db =>
         {
             var count = 0L;
-            foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(Page))
+            foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(PageSize))
             {
                 await take(page);
                 count += page.Length;

@@ -14,34 +14,34 @@ using Npgsql;
 namespace Dcron.Storage.Copy;
 
 /// <summary>A serialized event or snapshot. It is never deserialized, so a copy also preserves types that this release does not know.</summary>
-internal sealed record Stored(string Manifest, byte[] Bytes)
+internal sealed record RawPayload(string Manifest, byte[] Bytes)
 {
-    public bool IsSameAs(object? other) => other is Stored that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
+    public bool IsSameAs(object? other) => other is RawPayload that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
 }
 
 /// <summary>Replaces <see cref="DcronSerializer"/> during a copy, and passes the bytes through unchanged.</summary>
-internal sealed class StoredSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+internal sealed class RawPayloadSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
     public override int Identifier => DcronSerializer.Number;
 
-    public override string Manifest(object o) => ((Stored)o).Manifest;
+    public override string Manifest(object o) => ((RawPayload)o).Manifest;
 
-    public override byte[] ToBinary(object obj) => ((Stored)obj).Bytes;
+    public override byte[] ToBinary(object obj) => ((RawPayload)obj).Bytes;
 
-    public override object FromBinary(byte[] bytes, string manifest) => new Stored(manifest, bytes);
+    public override object FromBinary(byte[] bytes, string manifest) => new RawPayload(manifest, bytes);
 }
 
 /// <summary>Accesses the target journal and snapshot store through the plugins that the node will use. Supports one call at a time.</summary>
 internal sealed class TargetJournal : IAsyncDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan ReplyTimeout = TimeSpan.FromMinutes(3);
 
-    private static readonly Config PluginsAlone = $$"""
+    private static readonly Config PersistenceOnlyConfig = $$"""
         akka.loglevel = OFF
         akka.extensions = []
         akka.actor.provider = local
-        akka.actor.serializers.stored = "{{typeof(StoredSerializer).AssemblyQualifiedName}}"
-        akka.actor.serialization-bindings { "{{typeof(Stored).AssemblyQualifiedName}}" = stored }
+        akka.actor.serializers.stored = "{{typeof(RawPayloadSerializer).AssemblyQualifiedName}}"
+        akka.actor.serialization-bindings { "{{typeof(RawPayload).AssemblyQualifiedName}}" = stored }
         akka.persistence.journal.sql.replay-filter.mode = off
         akka.persistence.journal.etcd.replay-filter.mode = off
         akka.persistence.etcd.compaction.interval = off
@@ -54,7 +54,7 @@ internal sealed class TargetJournal : IAsyncDisposable
 
     public TargetJournal(StorageOptions config)
     {
-        var hocon = PluginsAlone.WithFallback(config.Hocon)
+        var hocon = PersistenceOnlyConfig.WithFallback(config.Hocon)
             .WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(EtcdPersistence.DefaultConfiguration);
         var client = new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new());
         system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
@@ -69,16 +69,16 @@ internal sealed class TargetJournal : IAsyncDisposable
     {
         journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
         for (var written = 0; written < events.Count;)
-            if (await NextAsync(cancel) is WriteMessageSuccess) written++;
+            if (await ReceiveReplyAsync(cancel) is WriteMessageSuccess) written++;
         if (database is null) return;
 
         // The SQL plugin overwrites the writer id. Restore it, because replay uses it to discard events from a stale writer.
-        foreach (var ofOne in events.GroupBy(e => e.WriterGuid))
+        foreach (var byWriter in events.GroupBy(e => e.WriterGuid))
         {
-            await using var sign = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");
-            foreach (var value in (object[])[ofOne.Key, events[0].PersistenceId, ofOne.Select(e => e.SequenceNr).ToArray()])
-                sign.Parameters.AddWithValue(value);
-            await sign.ExecuteNonQueryAsync(cancel);
+            await using var update = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");
+            foreach (var value in (object[])[byWriter.Key, events[0].PersistenceId, byWriter.Select(e => e.SequenceNr).ToArray()])
+                update.Parameters.AddWithValue(value);
+            await update.ExecuteNonQueryAsync(cancel);
         }
     }
 
@@ -88,7 +88,7 @@ internal sealed class TargetJournal : IAsyncDisposable
     {
         var events = new List<IPersistentRepresentation>();
         var answer = await AskAsync(journal, new ReplayMessages(from, through, long.MaxValue, id, listener), cancel);
-        for (; answer is ReplayedMessage replayed; answer = await NextAsync(cancel)) events.Add(replayed.Persistent);
+        for (; answer is ReplayedMessage replayed; answer = await ReceiveReplyAsync(cancel)) events.Add(replayed.Persistent);
         return (events, ((RecoverySuccess)answer).HighestSequenceNr);
     }
 
@@ -107,12 +107,12 @@ internal sealed class TargetJournal : IAsyncDisposable
     private Task<object> AskAsync(IActorRef plugin, object question, CancellationToken cancel)
     {
         plugin.Tell(question, listener);
-        return NextAsync(cancel);
+        return ReceiveReplyAsync(cancel);
     }
 
-    private async Task<object> NextAsync(CancellationToken cancel)
+    private async Task<object> ReceiveReplyAsync(CancellationToken cancel)
     {
-        var answer = await answers.Reader.ReadAsync(cancel).AsTask().WaitAsync(Patience, TimeProvider.System, cancel);
+        var answer = await answers.Reader.ReadAsync(cancel).AsTask().WaitAsync(ReplyTimeout, TimeProvider.System, cancel);
         var fault = answer switch
         {
             WriteMessagesFailed m => m.Cause,

@@ -14,7 +14,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Several nodes can use it concurrently. A batch spans several transactions, but each attempt is atomic with its output. The sender repeats a partly failed batch.</summary>
 public sealed partial class EtcdExecutionStore : IRowStore
 {
-    private const int AtOnce = 4;
+    private const int MaxParallelRequests = 4;
 
     private readonly EtcdSettings settings;
     private readonly EtcdConnection connection;
@@ -29,14 +29,14 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private readonly EtcdPackStore packs;
     private readonly TimeProvider clock;
     private readonly HistoryLimit sizeLimit;
-    private long unmeasured;
+    private long bytesSinceMeasurement;
     private long packedWhenMeasured;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of it.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
-        (this.settings, sizeLimit, this.clock) = (settings, HistoryLimit.InEtcd(maxBytes), clock);
+        (this.settings, sizeLimit, this.clock) = (settings, HistoryLimit.ForEtcd(maxBytes), clock);
         connection = new EtcdConnection(settings, clock);
         keys = new EtcdHistoryKeys(settings.KeyPrefix + "h/");
         schema = new EtcdSchema(connection, keys);
@@ -47,13 +47,13 @@ public sealed partial class EtcdExecutionStore : IRowStore
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
         eviction = new EtcdHistoryEviction(connection, keys, scan, trimming, sizeLimit);
         packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);
-        unmeasured = maxBytes;
+        bytesSinceMeasurement = maxBytes;
     }
 
     public HistoryEviction? LastEviction { get; private set; }
 
     /// <exception cref="StoreUnavailableException">etcd is unavailable, or a newer release wrote the history. The message gives the remedy.</exception>
-    public Task InitializeAsync(CancellationToken cancel) => ExplainedAsync(async () =>
+    public Task InitializeAsync(CancellationToken cancel) => WrapErrorsAsync(async () =>
     {
         var found = await schema.OpenAsync(cancel);
         return EtcdSchema.FormatOf(found) ?? throw new StoreUnavailableException(
@@ -62,9 +62,9 @@ public sealed partial class EtcdExecutionStore : IRowStore
             + "Run the newer release, or use a different akka.persistence.etcd.key-prefix.");
     });
 
-    public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => ExplainedAsync(() => schema.ReadFormatAsync(cancel));
+    public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => WrapErrorsAsync(() => schema.ReadFormatAsync(cancel));
 
-    public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => ExplainedAsync(() => schema.RaiseAsync(format, cancel));
+    public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => WrapErrorsAsync(() => schema.RaiseAsync(format, cancel));
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
@@ -78,12 +78,12 @@ public sealed partial class EtcdExecutionStore : IRowStore
         }
     }
 
-    private Task<bool> WriteRowsAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel) => ExplainedAsync(async () =>
+    private Task<bool> WriteRowsAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel) => WrapErrorsAsync(async () =>
     {
-        var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better)));
-        var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())).ToList();
-        unmeasured += await writer.WriteAsync(attemptRows, skipRows, cancel);
-        if (unmeasured + packs.Bytes - packedWhenMeasured > sizeLimit.Slack) await StayBelowAsync(cancel);
+        var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter)));
+        var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.From(g.Last())).ToList();
+        bytesSinceMeasurement += await writer.WriteAsync(attemptRows, skipRows, cancel);
+        if (bytesSinceMeasurement + packs.Bytes - packedWhenMeasured > sizeLimit.Slack) await EnforceSizeLimitAsync(cancel);
         return true;
     });
 
@@ -93,7 +93,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         try
         {
             var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
-            return ExplainedAsync(() => reader.ListAsync(job, behind, limit, cancel));
+            return WrapErrorsAsync(() => reader.ListAsync(job, behind, limit, cancel));
         }
         catch (FormatException e)
         {
@@ -105,22 +105,22 @@ public sealed partial class EtcdExecutionStore : IRowStore
     public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
     {
         var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
-        return ExplainedAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
+        return WrapErrorsAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
     }
 
     public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) =>
-        (await ExplainedAsync(() => search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel))).Build();
+        (await WrapErrorsAsync(() => search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel))).Build();
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => ExplainedAsync(() => reader.FindAsync(id, cancel));
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => WrapErrorsAsync(() => reader.FindAsync(id, cancel));
 
     public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        ExplainedAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
+        WrapErrorsAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
-        ExplainedAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
+        WrapErrorsAsync(() => trimming.TrimAsync(jobs, now, most, cancel));
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
-        ExplainedAsync(() => trimming.TrimOlderAsync(before, most, cancel));
+        WrapErrorsAsync(() => trimming.TrimOlderAsync(before, most, cancel));
 
     public ValueTask DisposeAsync()
     {
@@ -129,17 +129,17 @@ public sealed partial class EtcdExecutionStore : IRowStore
     }
 
     /// <summary>Imports another store's trim points. They must fit into one transaction.</summary>
-    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.MarkAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
+    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.AdvanceTrimPointsAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
-    private async Task StayBelowAsync(CancellationToken cancel)
+    private async Task EnforceSizeLimitAsync(CancellationToken cancel)
     {
         var room = sizeLimit.Bytes - packs.Bytes;
         if (await eviction.EvictAsync(room, room - sizeLimit.Slack, cancel) is [_, ..] jobs)
-            LastEviction = HistoryEviction.OfJobs(clock.GetUtcNow(), sizeLimit, jobs);
-        (unmeasured, packedWhenMeasured) = (0, sizeLimit.Bytes - room);
+            LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
+        (bytesSinceMeasurement, packedWhenMeasured) = (0, sizeLimit.Bytes - room);
     }
 
-    internal static async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
+    internal static async Task<T> WrapErrorsAsync<T>(Func<Task<T>> work)
     {
         try
         {

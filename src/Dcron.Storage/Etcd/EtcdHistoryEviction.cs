@@ -9,7 +9,7 @@ namespace Dcron.Storage.Etcd;
 internal sealed class EtcdHistoryEviction(
     EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryScan scan, EtcdHistoryTrimming trimming, HistoryLimit limit)
 {
-    private const string What = "Trimming the history";
+    private const string Operation = "Trimming the history";
 
     // An index entry has only the total size. Until the record is read, a large entry is assumed to be a typical record plus output.
     private const int LargeEntry = 1_500, UsualRecord = 500;
@@ -18,27 +18,27 @@ internal sealed class EtcdHistoryEviction(
     private const int RowsPerTransaction = 40, BytesPerTransaction = 1_000_000;
     private const int RowsPerStep = 2_000;
 
-    /// <summary>Reduces the history to <paramref name="keep"/> bytes if it exceeds <paramref name="most"/> bytes.</summary>
+    /// <summary>Reduces the history to <paramref name="targetBytes"/> bytes if it exceeds <paramref name="maxBytes"/> bytes.</summary>
     /// <returns>The trimmed jobs, ordered by bytes removed, largest first.</returns>
-    public async Task<IReadOnlyList<string>> EvictAsync(long most, long keep, CancellationToken cancel)
+    public async Task<IReadOnlyList<string>> EvictAsync(long maxBytes, long targetBytes, CancellationToken cancel)
     {
         var jobs = await MeasureAsync(cancel);
-        if (jobs.Sum(job => job.Bytes) <= most) return [];
+        if (jobs.Sum(job => job.Bytes) <= maxBytes) return [];
         var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
 
         // Repeat if removing output freed less than estimated.
-        while (jobs.Sum(job => job.Bytes) > keep)
+        while (jobs.Sum(job => job.Bytes) > targetBytes)
         {
-            var (doomed, withOutput) = (new List<ByteString>(), new List<(JobHistory Job, int Index)>());
-            foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], keep)))
+            var (toDelete, withOutput) = (new List<ByteString>(), new List<(JobHistory Job, int Index)>());
+            foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], targetBytes)))
             {
-                doomed.AddRange(job.Keys.Skip(cut.Records).Reverse());
+                toDelete.AddRange(job.Keys.Skip(cut.Records).Reverse());
                 job.Keys.RemoveRange(cut.Records, job.Keys.Count - cut.Records);
                 job.Entries.RemoveRange(cut.Records, job.Entries.Count - cut.Records);
                 withOutput.AddRange(Enumerable.Range(cut.Outputs, cut.Records - cut.Outputs).Where(i => job.Entries[i].OutputBytes > 0).Select(i => (job, i)));
             }
 
-            foreach (var some in doomed.Chunk(RowsPerStep)) await trimming.DeleteEntriesAsync(some, cancel);
+            foreach (var some in toDelete.Chunk(RowsPerStep)) await trimming.DeleteEntriesAsync(some, cancel);
             foreach (var some in withOutput.Chunk(RowsPerTransaction)) await RemoveOutputAsync(some, cancel);
         }
 
@@ -48,10 +48,10 @@ internal sealed class EtcdHistoryEviction(
     private async Task<List<JobHistory>> MeasureAsync(CancellationToken cancel)
     {
         var jobs = new Dictionary<string, JobHistory>(StringComparer.Ordinal);
-        await foreach (var kv in scan.EntriesAsync(cancel))
+        await foreach (var kv in scan.ReadAllEntriesAsync(cancel))
         {
-            var (isSkip, path) = keys.OfEntry(kv.Key);
-            var ((name, due), size) = (EtcdHistoryKeys.DueOf(isSkip, path), EtcdHistoryValues.SizeOf(kv.Value).Size);
+            var (isSkip, path) = keys.ParseIndexKey(kv.Key);
+            var ((name, due), size) = (EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path), EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size);
             if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobHistory(name);
             var output = !isSkip && size > LargeEntry ? size - UsualRecord : 0;
             job.Keys.Add(kv.Key);
@@ -65,8 +65,8 @@ internal sealed class EtcdHistoryEviction(
     private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
     {
         var (read, write) = (new TxnRequest(), new TxnRequest());
-        foreach (var (job, index) in entries) read.Read(new RangeRequest { Key = keys.Attempt(keys.OfEntry(job.Keys[index]).Path) });
-        var found = await connection.TxnAsync(What, read, cancel);
+        foreach (var (job, index) in entries) read.Read(new RangeRequest { Key = keys.Attempt(keys.ParseIndexKey(job.Keys[index]).Path) });
+        var found = await connection.TxnAsync(Operation, read, cancel);
         foreach (var ((job, index), response) in entries.Zip(found.Responses))
         {
             var (key, entry) = (job.Keys[index], job.Entries[index]);
@@ -77,23 +77,23 @@ internal sealed class EtcdHistoryEviction(
             if (size > kv.Value.Length) size = AddRemoval(write, key, kv, size - kv.Value.Length);
             job.Entries[index] = entry with { RecordBytes = size + KeyBytes(key), OutputBytes = 0 };
             if (write.CalculateSize() <= BytesPerTransaction) continue;
-            await connection.TxnAsync(What, write, cancel);
+            await connection.TxnAsync(Operation, write, cancel);
             write = new TxnRequest();
         }
 
-        if (write.Success.Count > 0) await connection.TxnAsync(What, write, cancel);
+        if (write.Success.Count > 0) await connection.TxnAsync(Operation, write, cancel);
     }
 
     /// <returns>The size of the remaining record.</returns>
     private int AddRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
     {
-        var row = EtcdHistoryValues.Attempt(record.Value);
-        row = row with { Output = limit.OutputRemoved, OutputCut = row.OutputCut + outputBytes };
-        var (value, outputs) = (EtcdHistoryValues.Of(row).Value, keys.Outputs(EtcdHistoryKeys.Path(row) + "/"));
-        request.Unchanged(record.Key, record.ModRevision);
+        var row = EtcdHistoryValues.ParseAttempt(record.Value);
+        row = row with { Output = limit.OutputRemovedNote, OutputCut = row.OutputCut + outputBytes };
+        var (value, outputs) = (EtcdHistoryValues.Serialize(row).Value, keys.Outputs(EtcdHistoryKeys.Path(row) + "/"));
+        request.RequireRevision(record.Key, record.ModRevision);
         request.Put(record.Key, value);
-        request.Put(entry, EtcdHistoryValues.Entry(row, value.Length));
-        request.Delete(outputs, EtcdHistoryKeys.EndOf(outputs));
+        request.Put(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));
+        request.Delete(outputs, EtcdHistoryKeys.PrefixEnd(outputs));
         return value.Length;
     }
 

@@ -11,41 +11,41 @@ internal sealed class EtcdHistoryKeys(string prefix)
 {
     // Offset that makes all timestamps non-negative.
     private const long SecondsToEpoch = 62_135_596_800;
-    private const long LongestDue = 999_999_999_999;
+    private const long MaxEncodedDue = 999_999_999_999;
 
     public ByteString Version => Key("version");
 
     public ByteString Horizon => Key("horizon");
 
-    public ByteString PackHead(Pack pack) => Key($"p/{pack.Shelf:D3}/{Backwards(pack.Last)}/{pack.Id:x}");
+    public ByteString PackHead(Pack pack) => Key($"p/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
 
-    public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{Backwards(pack.Last)}/{pack.Id:x}");
+    public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{EncodeDescending(pack.Last)}/{pack.Id:x}");
 
     /// <summary>The first pack header key of a shelf whose packs are due at or before this time.</summary>
-    public ByteString PackHeadsFrom(int shelf, long due) => Key($"p/{shelf:D3}/{Backwards(Math.Max(due, Pack.Earliest))}");
+    public ByteString PackHeadsFrom(int shelf, long due) => Key($"p/{shelf:D3}/{EncodeDescending(Math.Max(due, Pack.Earliest))}");
 
     public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
 
     /// <summary>Parses the execution id from an attempt's path.</summary>
-    public static ExecutionId IdOf(string path)
+    public static ExecutionId ParseExecutionId(string path)
     {
-        var (job, due) = DueOf(isSkip: false, path);
+        var (job, due) = ParseJobAndDueTime(isSkip: false, path);
         return new ExecutionId(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(due), path.Split('/')[1].Split('.')[1]);
     }
 
     public static string Path(AttemptRow row) =>
-        string.Create(CultureInfo.InvariantCulture, $"{Execution(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}");
+        string.Create(CultureInfo.InvariantCulture, $"{ExecutionPrefix(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}");
 
     /// <summary>The common path prefix of an execution's attempts.</summary>
-    public static string Execution(string job, long due, string suffix) => string.Create(CultureInfo.InvariantCulture, $"{job}/{Due(due)}.{suffix}/");
+    public static string ExecutionPrefix(string job, long due, string suffix) => string.Create(CultureInfo.InvariantCulture, $"{job}/{EncodeSeconds(due)}.{suffix}/");
 
     public static string Path(SkipRow skip) =>
-        string.Create(CultureInfo.InvariantCulture, $"{skip.Job}/{Millis(skip.Through)}/{Millis(skip.After)}{(skip.Suffix.Length > 0 ? "/" : "")}{skip.Suffix}");
+        string.Create(CultureInfo.InvariantCulture, $"{skip.Job}/{EncodeMillis(skip.Through)}/{EncodeMillis(skip.After)}{(skip.Suffix.Length > 0 ? "/" : "")}{skip.Suffix}");
 
     public ByteString Attempt(string path) => Key("a/" + path);
 
     /// <summary>The job's first attempt key at or after this due time.</summary>
-    public ByteString AttemptsFrom(string job, long due) => Key($"a/{job}/{Due(due)}");
+    public ByteString AttemptsFrom(string job, long due) => Key($"a/{job}/{EncodeSeconds(due)}");
 
     public ByteString Attempts(string job) => Key($"a/{job}/");
 
@@ -59,39 +59,39 @@ internal sealed class EtcdHistoryKeys(string prefix)
 
     public ByteString Skips(string job) => Key($"s/{job}/");
 
-    public ByteString SkipsFrom(string job, long throughMillis) => Key($"s/{job}/{Millis(throughMillis)}");
+    public ByteString SkipsFrom(string job, long throughMillis) => Key($"s/{job}/{EncodeMillis(throughMillis)}");
 
     public ByteString Trimmed(string job) => Key("t/" + job);
 
     /// <summary>Prefix of the index of all attempts and skips, newest first, because etcd loads a whole range to read it backwards.</summary>
-    public ByteString Newest => field ??= Key("n/");
+    public ByteString IndexPrefix => field ??= Key("n/");
 
     /// <summary>The first index key at or before this due time.</summary>
-    public ByteString NewestFrom(long due) => Key($"n/{Backwards(due)}");
+    public ByteString IndexFrom(long due) => Key($"n/{EncodeDescending(due)}");
 
     /// <summary>The index key of an attempt or a skip. A skip is indexed by its end time.</summary>
-    public ByteString NewestOf(bool isSkip, string path) => Key($"n/{Backwards(DueOf(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
+    public ByteString IndexKey(bool isSkip, string path) => Key($"n/{EncodeDescending(ParseJobAndDueTime(isSkip, path).Due / 1000)}/{(isSkip ? 's' : 'a')}/{path}");
 
     /// <summary>Returns the attempt or skip that an index key refers to.</summary>
-    public (bool IsSkip, string Path) OfEntry(ByteString key)
+    public (bool IsSkip, string Path) ParseIndexKey(ByteString key)
     {
         var rest = key.ToStringUtf8()[(prefix.Length + "n/".Length)..].Split('/', 3);
         return (rest[1] == "s", rest[2]);
     }
 
     /// <summary>Parses the due time in Unix seconds from an index key without its prefix.</summary>
-    public static long DueOfEntry(ReadOnlySpan<byte> rest) =>
-        LongestDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
+    public static long ParseIndexDueTime(ReadOnlySpan<byte> rest) =>
+        MaxEncodedDue - long.Parse(rest[..12], NumberStyles.None, CultureInfo.InvariantCulture) - SecondsToEpoch;
 
     /// <summary>Returns the attempt's path from an <see cref="Output"/> key.</summary>
-    public string OutputOf(ByteString key)
+    public string PathOfOutput(ByteString key)
     {
         var text = key.ToStringUtf8()[(prefix.Length + "o/".Length)..];
         return text[..text.LastIndexOf('/')];
     }
 
     /// <summary>Parses the job and the due time in Unix milliseconds from an attempt's or a skip's path.</summary>
-    public static (string Job, long Due) DueOf(bool isSkip, string path)
+    public static (string Job, long Due) ParseJobAndDueTime(bool isSkip, string path)
     {
         var parts = path.Split('/');
         var number = long.Parse(isSkip ? parts[1] : parts[1].Split('.')[0], NumberStyles.None, CultureInfo.InvariantCulture);
@@ -99,14 +99,14 @@ internal sealed class EtcdHistoryKeys(string prefix)
     }
 
     /// <summary>Returns an <see cref="Attempt"/> key without its node and attempt number.</summary>
-    public static string ExecutionOf(ByteString key)
+    public static string GetExecutionKey(ByteString key)
     {
         var text = key.ToStringUtf8();
         return text[..text.LastIndexOf('/', text.LastIndexOf('/') - 1)];
     }
 
     /// <summary>The exclusive end of the range of keys with this prefix.</summary>
-    public static ByteString EndOf(ByteString start)
+    public static ByteString PrefixEnd(ByteString start)
     {
         var end = start.ToByteArray();
         end[^1]++;
@@ -116,11 +116,11 @@ internal sealed class EtcdHistoryKeys(string prefix)
     /// <summary>The smallest key after this one.</summary>
     public static ByteString After(ByteString key) => ByteString.CopyFrom([.. key.Span, 0]);
 
-    private static string Due(long seconds) => (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+    private static string EncodeSeconds(long seconds) => (seconds + SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
 
-    private static string Backwards(long seconds) => (LongestDue - seconds - SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
+    private static string EncodeDescending(long seconds) => (MaxEncodedDue - seconds - SecondsToEpoch).ToString("D12", CultureInfo.InvariantCulture);
 
-    private static string Millis(long millis) => (millis + (SecondsToEpoch * 1000)).ToString("D15", CultureInfo.InvariantCulture);
+    private static string EncodeMillis(long millis) => (millis + (SecondsToEpoch * 1000)).ToString("D15", CultureInfo.InvariantCulture);
 
     private ByteString Key(string rest) => ByteString.CopyFrom(prefix + rest, Encoding.UTF8);
 }

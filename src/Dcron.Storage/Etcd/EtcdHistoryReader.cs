@@ -15,32 +15,32 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Reads the history of one job from etcd, page by page.</summary>
 internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    private const string What = "Reading the history";
-    public const int Rows = 500;
+    private const string Operation = "Reading the history";
+    public const int PageSize = 500;
 
     /// <summary>Page size for small or omitted values. It is large because etcd scans the whole range for each page.</summary>
-    public const int SmallRows = 10_000;
+    public const int LargePageSize = 10_000;
 
     public async Task<Page<RecordedExecution>> ListAsync(JobId job, ExecutionCursor? cursor, int limit, CancellationToken cancel)
     {
         var start = keys.Attempts(job.Value);
-        var end = cursor is { } behind ? keys.Attempt(EtcdHistoryKeys.Execution(job.Value, behind.Due.ToUnixTimeSeconds(), behind.Suffix)) : EtcdHistoryKeys.EndOf(start);
-        var executions = await ExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
+        var end = cursor is { } behind ? keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(job.Value, behind.Due.ToUnixTimeSeconds(), behind.Suffix)) : EtcdHistoryKeys.PrefixEnd(start);
+        var executions = await ReadExecutionsAsync(start, end, limit + 1, newestFirst: true, cancel);
         var shown = executions.Take(limit).ToImmutableArray();
-        return new Page<RecordedExecution>(shown, executions.Count > limit ? ExecutionCursor.Behind(shown[^1].Id).ToString() : null);
+        return new Page<RecordedExecution>(shown, executions.Count > limit ? ExecutionCursor.After(shown[^1].Id).ToString() : null);
     }
 
     public async Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
     {
-        var execution = EtcdHistoryKeys.Execution(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
+        var execution = EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix ?? "");
         var request = new TxnRequest();
         foreach (var start in new[] { keys.Attempt(execution), keys.Outputs(execution) })
-            request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start) } });
-        var answer = await connection.TxnAsync(What, request, cancel);
+            request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.PrefixEnd(start) } });
+        var answer = await connection.TxnAsync(Operation, request, cancel);
 
-        var outputs = answer.Responses[1].ResponseRange.Kvs.ToLookup(kv => keys.OutputOf(kv.Key), kv => kv.Value, StringComparer.Ordinal);
-        var rows = answer.Responses[0].ResponseRange.Kvs.Select(kv => EtcdHistoryValues.Attempt(kv.Value))
-            .Select(r => r.Output.Length > 0 ? r : r with { Output = EtcdHistoryValues.Output(outputs[EtcdHistoryKeys.Path(r)]) });
+        var outputs = answer.Responses[1].ResponseRange.Kvs.ToLookup(kv => keys.PathOfOutput(kv.Key), kv => kv.Value, StringComparer.Ordinal);
+        var rows = answer.Responses[0].ResponseRange.Kvs.Select(kv => EtcdHistoryValues.ParseAttempt(kv.Value))
+            .Select(r => r.Output.Length > 0 ? r : r with { Output = EtcdHistoryValues.JoinOutput(outputs[EtcdHistoryKeys.Path(r)]) });
         return Group(rows).SingleOrDefault();
     }
 
@@ -48,27 +48,27 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     {
         const int most = Accounting.MaxEntries + 1;
         var (from, end) = (keys.AttemptsFrom(job.Value, after.ToUnixTimeSeconds() + 1), keys.AttemptsFrom(job.Value, through.ToUnixTimeSeconds() + 1));
-        var executions = await ExecutionsAsync(from, end, most, newestFirst: false, cancel);
-        var skips = await SkipsAsync(job, after.ToUnixTimeMilliseconds(), through.ToUnixTimeMilliseconds(), most, cancel);
-        return new RecordedRange([.. executions], [.. skips], (await TrimmedAsync([job.Value], cancel))[0] is { } mark ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through) : null);
+        var executions = await ReadExecutionsAsync(from, end, most, newestFirst: false, cancel);
+        var skips = await ReadSkipsAsync(job, after.ToUnixTimeMilliseconds(), through.ToUnixTimeMilliseconds(), most, cancel);
+        return new RecordedRange([.. executions], [.. skips], (await ReadTrimPointsAsync([job.Value], cancel))[0] is { } mark ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through) : null);
     }
 
     /// <summary>Returns each job's trim point in Unix milliseconds with its etcd revision, or null if the job was never trimmed.</summary>
-    public async Task<List<(long Through, long Revision)?>> TrimmedAsync(IEnumerable<string> jobs, CancellationToken cancel)
+    public async Task<List<(long Through, long Revision)?>> ReadTrimPointsAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
         var request = new TxnRequest();
         foreach (var job in jobs) request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = keys.Trimmed(job) } });
-        var answer = await connection.TxnAsync(What, request, cancel);
+        var answer = await connection.TxnAsync(Operation, request, cancel);
         return [.. answer.Responses.Select(r => r.ResponseRange.Kvs is [var kv] ? (long.Parse(kv.Value.ToStringUtf8(), CultureInfo.InvariantCulture), kv.ModRevision) : ((long, long)?)null)];
     }
 
-    private async Task<List<RecordedExecution>> ExecutionsAsync(ByteString start, ByteString end, int most, bool newestFirst, CancellationToken cancel)
+    private async Task<List<RecordedExecution>> ReadExecutionsAsync(ByteString start, ByteString end, int most, bool newestFirst, CancellationToken cancel)
     {
         var rows = new List<AttemptRow>();
         var executions = new HashSet<(long, string)>();
-        await foreach (var kv in KeysAsync(start, end, newestFirst, cancel))
+        await foreach (var kv in ScanAsync(start, end, newestFirst, cancel))
         {
-            var row = EtcdHistoryValues.Attempt(kv.Value);
+            var row = EtcdHistoryValues.ParseAttempt(kv.Value);
             if (executions.Add((row.Due, row.Suffix)) && executions.Count > most) break;
             rows.Add(row with { Output = "" });
         }
@@ -77,12 +77,12 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         return newestFirst ? [.. grouped.OrderByDescending(e => e.Id.Due).ThenByDescending(e => e.Id.Suffix, StringComparer.Ordinal)] : [.. grouped];
     }
 
-    private async Task<List<SkipRecord>> SkipsAsync(JobId job, long after, long through, int most, CancellationToken cancel)
+    private async Task<List<SkipRecord>> ReadSkipsAsync(JobId job, long after, long through, int most, CancellationToken cancel)
     {
         var skips = new List<SkipRecord>();
-        await foreach (var kv in KeysAsync(keys.SkipsFrom(job.Value, after + 1), EtcdHistoryKeys.EndOf(keys.Skips(job.Value)), descending: false, cancel))
+        await foreach (var kv in ScanAsync(keys.SkipsFrom(job.Value, after + 1), EtcdHistoryKeys.PrefixEnd(keys.Skips(job.Value)), descending: false, cancel))
         {
-            var skip = EtcdHistoryValues.Skip(kv.Value);
+            var skip = EtcdHistoryValues.ParseSkip(kv.Value);
             if (skip.After < through) skips.Add(skip.ToRecord(job));
             if (skips.Count == most) break;
         }
@@ -91,14 +91,14 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     }
 
     /// <summary>Enumerates a key range, fetching pages lazily.</summary>
-    public async IAsyncEnumerable<KeyValue> KeysAsync(
-        ByteString start, ByteString end, bool descending, [EnumeratorCancellation] CancellationToken cancel, int page = Rows, bool keysOnly = false)
+    public async IAsyncEnumerable<KeyValue> ScanAsync(
+        ByteString start, ByteString end, bool descending, [EnumeratorCancellation] CancellationToken cancel, int page = PageSize, bool keysOnly = false)
     {
         var request = new RangeRequest { Key = start, RangeEnd = end, Limit = page, KeysOnly = keysOnly };
         if (descending) (request.SortOrder, request.SortTarget) = (SortOrder.Descend, SortTarget.Key);
         while (true)
         {
-            var found = await connection.RangeAsync(What, request, cancel);
+            var found = await connection.RangeAsync(Operation, request, cancel);
             foreach (var kv in found.Kvs) yield return kv;
             if (!found.More) yield break;
             if (descending) request.RangeEnd = found.Kvs[^1].Key;

@@ -18,12 +18,12 @@ internal static class EtcdHistoryRequest
         request.Success.Add(new RequestOp { RequestDeleteRange = new DeleteRangeRequest { Key = from, RangeEnd = end } });
 
     /// <summary>Makes the transaction conditional on the key's last revision. Revision 0 means that the key must not exist.</summary>
-    public static void Unchanged(this TxnRequest request, ByteString key, long modRevision) => request.Compare.Add(new Compare
+    public static void RequireRevision(this TxnRequest request, ByteString key, long modRevision) => request.Compare.Add(new Compare
     {
         Key = key, Target = Compare.Types.CompareTarget.Mod, Result = Compare.Types.CompareResult.Equal, ModRevision = modRevision,
     });
 
     /// <summary>Reads the key if the transaction's conditions fail.</summary>
-    public static void ElseRead(this TxnRequest request, ByteString key) =>
+    public static void ReadOnFailure(this TxnRequest request, ByteString key) =>
         request.Failure.Add(new RequestOp { RequestRange = new RangeRequest { Key = key } });
 }

@@ -11,41 +11,41 @@ using Mvccpb;
 
 namespace Dcron.Storage.Etcd;
 
-/// <summary>Scans the index (<see cref="EtcdHistoryKeys.Newest"/>) over a time range, for charts, summaries and job sizes.</summary>
+/// <summary>Scans the index (<see cref="EtcdHistoryKeys.IndexPrefix"/>) over a time range, for charts, summaries and job sizes.</summary>
 internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
-    private const int PageSize = EtcdHistoryReader.SmallRows;
+    private const int PageSize = EtcdHistoryReader.LargePageSize;
 
     public async Task SummarizeAsync(SummaryBuilder summary, CancellationToken cancel)
     {
         var name = new char[JobId.MaxLength];
-        await foreach (var page in PagesAsync(summary.After.ToUnixTimeSeconds() + 1, summary.Through.ToUnixTimeSeconds(), cancel))
+        await foreach (var page in ReadPagesAsync(summary.After.ToUnixTimeSeconds() + 1, summary.Through.ToUnixTimeSeconds(), cancel))
             foreach (var kv in page)
             {
-                if (!Entry.TryRead(kv, keys.Newest.Length, out var entry)) continue;
+                if (!Entry.TryRead(kv, keys.IndexPrefix.Length, out var entry)) continue;
                 var job = name.AsSpan(0, Encoding.UTF8.GetChars(entry.Job, name));
-                if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false }) summary.NoteSuccess(job, entry.Due);
-                else summary.NoteOther(job, entry.Due);
+                if (entry is { Outcome: Outcome.Succeeded, HasSuffix: false }) summary.RecordSuccess(job, entry.Due);
+                else summary.RecordOther(job, entry.Due);
             }
 
-        await foreach (var kv in AllAsync(keys.AllSkips, EtcdHistoryReader.Rows * 4, cancel))
-            if (EtcdHistoryValues.Skip(kv.Value) is var skip) summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
-        await foreach (var kv in AllAsync(keys.Trimmed(""), PageSize, cancel))
+        await foreach (var kv in ScanPrefixAsync(keys.AllSkips, EtcdHistoryReader.PageSize * 4, cancel))
+            if (EtcdHistoryValues.ParseSkip(kv.Value) is var skip) summary.Add(skip.ToRecord(JobId.Of(skip.Job)));
+        await foreach (var kv in ScanPrefixAsync(keys.Trimmed(""), PageSize, cancel))
         {
             var through = DateTimeOffset.FromUnixTimeMilliseconds(long.Parse(kv.Value.Span, CultureInfo.InvariantCulture));
-            summary.NoteTrimmed(Encoding.UTF8.GetString(kv.Key.Span[keys.Trimmed("").Length..]), through);
+            summary.RecordTrimmedThrough(Encoding.UTF8.GetString(kv.Key.Span[keys.Trimmed("").Length..]), through);
         }
     }
 
     public async Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
-        var (from, step, prefix) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, keys.Newest.Length);
+        var (from, step, prefix) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, keys.IndexPrefix.Length);
         var (except, exceptDue) = (asked.Except.ToHashSet(), asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet());
 
         // An execution's attempts are adjacent in key order.
         var attempts = new List<KeyValue>();
         var length = 0;
-        await foreach (var page in PagesAsync(from, chart.End.ToUnixTimeSeconds() - 1, cancel))
+        await foreach (var page in ReadPagesAsync(from, chart.End.ToUnixTimeSeconds() - 1, cancel))
             foreach (var kv in page)
             {
                 if (attempts.Count == 0 || !kv.Key.Span.StartsWith(attempts[0].Key.Span[..length]))
@@ -68,36 +68,36 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
                 return;
             }
 
-            var execution = AttemptRow.GroupUnsorted(attempts.ConvertAll(kv => EtcdHistoryValues.Found(keys.OfEntry(kv.Key).Path, kv.Value)))[0];
+            var execution = AttemptRow.GroupUnsorted(attempts.ConvertAll(kv => EtcdHistoryValues.ParseIndexEntry(keys.ParseIndexKey(kv.Key).Path, kv.Value)))[0];
             if (!except.Contains(execution.Id)) chart.Add(execution);
         }
     }
 
     /// <summary>Enumerates all index entries, newest first.</summary>
-    public IAsyncEnumerable<KeyValue> EntriesAsync(CancellationToken cancel) =>
-        PagesAsync(DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
+    public IAsyncEnumerable<KeyValue> ReadAllEntriesAsync(CancellationToken cancel) =>
+        ReadPagesAsync(DateTimeOffset.MinValue.ToUnixTimeSeconds() + 1, DateTimeOffset.MaxValue.ToUnixTimeSeconds(), cancel).SelectMany(page => page);
 
-    private IAsyncEnumerable<KeyValue> AllAsync(ByteString start, int page, CancellationToken cancel) =>
-        reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel, page);
+    private IAsyncEnumerable<KeyValue> ScanPrefixAsync(ByteString start, int page, CancellationToken cancel) =>
+        reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel, page);
 
     // For each page, etcd walks its index to the end of the requested range, so requesting the whole remainder would take quadratic time. Each request therefore spans only as many seconds as the previous page did. The next page is prefetched.
-    private async IAsyncEnumerable<IReadOnlyList<KeyValue>> PagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadPagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
         if (from > through) yield break;
         var (newest, seconds) = (through, 1L);
-        for (var next = FetchAsync(keys.NewestFrom(through)); next is not null;)
+        for (var next = FetchAsync(keys.IndexFrom(through)); next is not null;)
         {
             var (found, oldest) = (await next, Oldest());
             if (found.More)
             {
-                var reached = EtcdHistoryKeys.DueOfEntry(found.Kvs[^1].Key.Span[keys.Newest.Length..]);
+                var reached = EtcdHistoryKeys.ParseIndexDueTime(found.Kvs[^1].Key.Span[keys.IndexPrefix.Length..]);
                 (newest, seconds) = (reached, newest - reached + 1);
                 next = FetchAsync(EtcdHistoryKeys.After(found.Kvs[^1].Key));
             }
             else
             {
                 (newest, seconds) = (oldest - 1, found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds);
-                next = newest < from ? null : FetchAsync(keys.NewestFrom(newest));
+                next = newest < from ? null : FetchAsync(keys.IndexFrom(newest));
             }
 
             yield return found.Kvs;
@@ -106,13 +106,13 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         long Oldest() => Math.Max(from, newest - seconds + 1);
 
         Task<RangeResponse> FetchAsync(ByteString start) =>
-            connection.RangeAsync("Reading the history", new RangeRequest { Key = start, RangeEnd = keys.NewestFrom(Oldest() - 1), Limit = PageSize }, cancel);
+            connection.RangeAsync("Reading the history", new RangeRequest { Key = start, RangeEnd = keys.IndexFrom(Oldest() - 1), Limit = PageSize }, cancel);
     }
 
-    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.Found"/>. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
+    /// <summary>An allocation-free equivalent of <see cref="EtcdHistoryValues.ParseIndexEntry"/>. The key is <c>TIME/a/job/due.suffix/node/number</c>.</summary>
     private readonly ref struct Entry
     {
-        private const int Kind = 13, JobStart = 15, DueLength = 13;
+        private const int KindOffset = 13, JobStart = 15, DueLength = 13;
 
         private readonly ReadOnlySpan<byte> key, value;
 
@@ -125,7 +125,7 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
         public ReadOnlySpan<byte> Job { get; }
 
-        public long Due => EtcdHistoryKeys.DueOfEntry(key);
+        public long Due => EtcdHistoryKeys.ParseIndexDueTime(key);
 
         public bool HasSuffix => key[JobStart + Job.Length + 1 + DueLength] != '/';
 
@@ -138,14 +138,14 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
         public static bool TryRead(KeyValue kv, int prefix, out Entry entry)
         {
             var key = kv.Key.Span[prefix..];
-            entry = key[Kind] == 'a' ? new Entry(key, kv.Value.Span) : default;
-            return key[Kind] == 'a';
+            entry = key[KindOffset] == 'a' ? new Entry(key, kv.Value.Span) : default;
+            return key[KindOffset] == 'a';
         }
 
         /// <returns>The length of the key prefix that all attempts of the execution share, or 0 for a skip.</returns>
         public static int LengthOfExecution(ReadOnlySpan<byte> key, int prefix)
         {
-            if (key[prefix + Kind] != 'a') return 0;
+            if (key[prefix + KindOffset] != 'a') return 0;
             var due = prefix + JobStart + key[(prefix + JobStart)..].IndexOf((byte)'/') + 1;
             return due + key[due..].IndexOf((byte)'/') + 1;
         }

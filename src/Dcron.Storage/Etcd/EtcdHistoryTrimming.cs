@@ -11,12 +11,12 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Deletes old history from etcd in small batches, oldest first. Each job's trim point is recorded before deleting.</summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
-    private const string What = "Trimming the history";
+    private const string Operation = "Trimming the history";
     private const int RowsPerTransaction = 40;
     private const int MarksPerTransaction = 100;
     private const int JobsPerTransaction = 20;
-    private const int AtOnce = 4;
-    private const int MaxTurns = 10;
+    private const int MaxParallelRequests = 4;
+    private const int MaxTries = 10;
 
     /// <summary>Deletes at most <paramref name="most"/> rows per job, and returns the jobs that may have more to delete.</summary>
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
@@ -27,15 +27,15 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         // Batch the jobs, because etcd copies its buffer of recent writes for each read request.
         foreach (var some in jobs.Chunk(JobsPerTransaction))
         {
-            var doomed = new List<TrimCandidate>();
-            foreach (var ((job, keep), contents) in some.Zip(await ContentsAsync(some.Select(job => job.Key.Value), cancel)))
+            var toDelete = new List<TrimCandidate>();
+            foreach (var ((job, keep), contents) in some.Zip(await ReadContentsAsync(some.Select(job => job.Key.Value), cancel)))
             {
-                var ofJob = await ExpiredAsync(contents, keep, now, most, cancel);
+                var ofJob = await FindExpiredAsync(contents, keep, now, most, cancel);
                 if (ofJob.Count >= most) more.Add(job);
-                doomed.AddRange(ofJob);
+                toDelete.AddRange(ofJob);
             }
 
-            await DeleteAsync(doomed, cancel);
+            await DeleteAsync(toDelete, cancel);
         }
 
         return more;
@@ -45,16 +45,16 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <returns>The jobs that may have more to delete.</returns>
     public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
     {
-        var (doomed, more) = (new List<TrimCandidate>(), new List<JobId>());
+        var (toDelete, more) = (new List<TrimCandidate>(), new List<JobId>());
         foreach (var id in newest)
         {
-            var end = EtcdHistoryKeys.EndOf(keys.Attempt(EtcdHistoryKeys.Execution(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
-            var ofJob = await AttemptsAsync(keys.Attempts(id.Job.Value), end, _ => true, most, cancel);
+            var end = EtcdHistoryKeys.PrefixEnd(keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
+            var ofJob = await FindAttemptsAsync(keys.Attempts(id.Job.Value), end, _ => true, most, cancel);
             if (ofJob.Count >= most) more.Add(id.Job);
-            doomed.AddRange(ofJob);
+            toDelete.AddRange(ofJob);
         }
 
-        await DeleteAsync(doomed, cancel);
+        await DeleteAsync(toDelete, cancel);
         return more;
     }
 
@@ -62,141 +62,141 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <returns>The number of deleted rows.</returns>
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
-        var doomed = new List<TrimCandidate>();
-        await foreach (var kv in reader.KeysAsync(keys.NewestFrom(before.ToUnixTimeSeconds()), EtcdHistoryKeys.EndOf(keys.Newest), descending: false, cancel))
+        var toDelete = new List<TrimCandidate>();
+        await foreach (var kv in reader.ScanAsync(keys.IndexFrom(before.ToUnixTimeSeconds()), EtcdHistoryKeys.PrefixEnd(keys.IndexPrefix), descending: false, cancel))
         {
-            if (doomed.Count == most) break;
-            if (EtcdHistoryValues.SizeOf(kv.Value).Ended < before.ToUnixTimeMilliseconds()) doomed.Add(Of(kv.Key));
+            if (toDelete.Count == most) break;
+            if (EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Ended < before.ToUnixTimeMilliseconds()) toDelete.Add(ToCandidate(kv.Key));
         }
 
-        await DeleteAsync(doomed, cancel);
-        return doomed.Count;
+        await DeleteAsync(toDelete, cancel);
+        return toDelete.Count;
     }
 
     /// <summary>Deletes the attempts and skips that these index keys refer to.</summary>
-    public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => Of(entry))], cancel);
+    public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => ToCandidate(entry))], cancel);
 
-    private async Task<IEnumerable<Contents>> ContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
+    private async Task<IEnumerable<Contents>> ReadContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
         var (names, request) = (jobs.ToList(), new TxnRequest());
         foreach (var job in names)
         {
-            request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.Rows));
+            request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.PageSize));
             request.Read(FirstKeys(keys.Skips(job), 1));
         }
 
-        var found = (await connection.TxnAsync(What, request, cancel)).Responses;
+        var found = (await connection.TxnAsync(Operation, request, cancel)).Responses;
         return names.Select((job, i) => new Contents(job, found[2 * i].ResponseRange, HasSkips: found[(2 * i) + 1].ResponseRange.Kvs.Count > 0));
 
         static RangeRequest FirstKeys(ByteString start, int limit) =>
-            new() { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start), Limit = limit, KeysOnly = true };
+            new() { Key = start, RangeEnd = EtcdHistoryKeys.PrefixEnd(start), Limit = limit, KeysOnly = true };
     }
 
-    private async Task<List<TrimCandidate>> ExpiredAsync(Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExpiredAsync(Contents contents, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
     {
-        var doomed = await ExcessAsync(of, keep.Keep, most, cancel);
-        if (doomed.Count < most && of.HasSkips) doomed.AddRange(await ExcessSkipsAsync(of.Job, keep.Keep, most - doomed.Count, cancel));
-        if (doomed.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age) return doomed;
+        var toDelete = await FindExcessAttemptsAsync(contents, keep.Keep, most, cancel);
+        if (toDelete.Count < most && contents.HasSkips) toDelete.AddRange(await FindExcessSkipsAsync(contents.Job, keep.Keep, most - toDelete.Count, cancel));
+        if (toDelete.Count >= most || keep.MaxAge is not { } age || now - DateTimeOffset.UnixEpoch <= age) return toDelete;
 
-        var hasOldAttempts = of.FirstAttempts.Kvs is [var oldest, ..] && EtcdHistoryKeys.IdOf(keys.PathOfAttempt(oldest.Key)).Due < now - age;
-        if (hasOldAttempts || of.HasSkips) doomed.AddRange(await TooOldAsync(of.Job, now - age, doomed, most - doomed.Count, cancel));
-        return doomed;
+        var hasOldAttempts = contents.FirstAttempts.Kvs is [var oldest, ..] && EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(oldest.Key)).Due < now - age;
+        if (hasOldAttempts || contents.HasSkips) toDelete.AddRange(await FindTooOldAsync(contents.Job, now - age, toDelete, most - toDelete.Count, cancel));
+        return toDelete;
     }
 
     // Selects the attempts of all but the newest executions that the policy keeps.
-    private async Task<List<TrimCandidate>> ExcessAsync(Contents of, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExcessAttemptsAsync(Contents contents, int keep, int most, CancellationToken cancel)
     {
-        var attempts = of.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
-        if (of.FirstAttempts.More)
+        var attempts = contents.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
+        if (contents.FirstAttempts.More)
         {
-            var (start, end) = (EtcdHistoryKeys.After(attempts[^1]), EtcdHistoryKeys.EndOf(keys.Attempts(of.Job)));
-            await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, EtcdHistoryReader.SmallRows, keysOnly: true)) attempts.Add(kv.Key);
+            var (start, end) = (EtcdHistoryKeys.After(attempts[^1]), EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job)));
+            await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize, keysOnly: true)) attempts.Add(kv.Key);
         }
 
-        var excess = attempts.GroupBy(EtcdHistoryKeys.ExecutionOf).SkipLast(keep).SelectMany(execution => execution).Take(most);
-        return [.. excess.Select(keys.PathOfAttempt).Select(path => new TrimCandidate(false, path, keys.NewestOf(false, path)))];
+        var excess = attempts.GroupBy(EtcdHistoryKeys.GetExecutionKey).SkipLast(keep).SelectMany(execution => execution).Take(most);
+        return [.. excess.Select(keys.PathOfAttempt).Select(path => new TrimCandidate(false, path, keys.IndexKey(false, path)))];
     }
 
-    private async Task<List<TrimCandidate>> ExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
     {
         var start = keys.Skips(job);
         var skips = new List<TrimCandidate>();
-        await foreach (var kv in reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel)) skips.Add(Of(EtcdHistoryValues.Skip(kv.Value)));
+        await foreach (var kv in reader.ScanAsync(start, EtcdHistoryKeys.PrefixEnd(start), descending: false, cancel)) skips.Add(ToCandidate(EtcdHistoryValues.ParseSkip(kv.Value)));
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
 
-    private async Task<List<TrimCandidate>> TooOldAsync(string job, DateTimeOffset before, List<TrimCandidate> already, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindTooOldAsync(string job, DateTimeOffset before, List<TrimCandidate> already, int most, CancellationToken cancel)
     {
         var millis = before.ToUnixTimeMilliseconds();
         var paths = already.Select(d => d.Path).ToHashSet(StringComparer.Ordinal);
-        var doomed = await AttemptsAsync(
+        var toDelete = await FindAttemptsAsync(
             keys.Attempts(job), keys.AttemptsFrom(job, before.ToUnixTimeSeconds()), r => r.Finished < millis && !paths.Contains(EtcdHistoryKeys.Path(r)), most, cancel);
-        await foreach (var kv in reader.KeysAsync(keys.Skips(job), EtcdHistoryKeys.EndOf(keys.Skips(job)), descending: false, cancel))
+        await foreach (var kv in reader.ScanAsync(keys.Skips(job), EtcdHistoryKeys.PrefixEnd(keys.Skips(job)), descending: false, cancel))
         {
-            if (doomed.Count >= most) break;
-            var skip = EtcdHistoryValues.Skip(kv.Value);
-            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.Path(skip))) doomed.Add(Of(skip));
+            if (toDelete.Count >= most) break;
+            var skip = EtcdHistoryValues.ParseSkip(kv.Value);
+            if (skip.At < millis && !paths.Contains(EtcdHistoryKeys.Path(skip))) toDelete.Add(ToCandidate(skip));
         }
 
-        return doomed;
+        return toDelete;
     }
 
-    private async Task<List<TrimCandidate>> AttemptsAsync(ByteString start, ByteString end, Func<AttemptRow, bool> which, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> FindAttemptsAsync(ByteString start, ByteString end, Func<AttemptRow, bool> which, int most, CancellationToken cancel)
     {
-        var doomed = new List<TrimCandidate>();
-        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel))
+        var toDelete = new List<TrimCandidate>();
+        await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel))
         {
-            if (doomed.Count == most) break;
-            var row = EtcdHistoryValues.Attempt(kv.Value);
-            if (which(row)) doomed.Add(new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.NewestOf(false, EtcdHistoryKeys.Path(row))));
+            if (toDelete.Count == most) break;
+            var row = EtcdHistoryValues.ParseAttempt(kv.Value);
+            if (which(row)) toDelete.Add(new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.IndexKey(false, EtcdHistoryKeys.Path(row))));
         }
 
-        return doomed;
+        return toDelete;
     }
 
-    private TrimCandidate Of(SkipRow skip) => new(true, EtcdHistoryKeys.Path(skip), keys.NewestOf(true, EtcdHistoryKeys.Path(skip)));
+    private TrimCandidate ToCandidate(SkipRow skip) => new(true, EtcdHistoryKeys.Path(skip), keys.IndexKey(true, EtcdHistoryKeys.Path(skip)));
 
-    private TrimCandidate Of(ByteString entry)
+    private TrimCandidate ToCandidate(ByteString entry)
     {
-        var (isSkip, path) = keys.OfEntry(entry);
+        var (isSkip, path) = keys.ParseIndexKey(entry);
         return new TrimCandidate(isSkip, path, entry);
     }
 
-    private async Task DeleteAsync(IReadOnlyCollection<TrimCandidate> doomed, CancellationToken cancel)
+    private async Task DeleteAsync(IReadOnlyCollection<TrimCandidate> toDelete, CancellationToken cancel)
     {
-        var marks = doomed.Select(d => EtcdHistoryKeys.DueOf(d.IsSkip, d.Path)).GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal).Select(g => (Job: g.Key, Through: g.Max()));
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
-        await Parallel.ForEachAsync(marks.Chunk(MarksPerTransaction), options, async (some, c) => await MarkAsync(some, c));
-        await Parallel.ForEachAsync(doomed.Chunk(RowsPerTransaction), options, async (some, c) =>
+        var marks = toDelete.Select(d => EtcdHistoryKeys.ParseJobAndDueTime(d.IsSkip, d.Path)).GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal).Select(g => (Job: g.Key, Through: g.Max()));
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
+        await Parallel.ForEachAsync(marks.Chunk(MarksPerTransaction), options, async (some, c) => await AdvanceTrimPointsAsync(some, c));
+        await Parallel.ForEachAsync(toDelete.Chunk(RowsPerTransaction), options, async (some, c) =>
         {
             var request = new TxnRequest();
             foreach (var row in some)
             {
                 request.Delete(row.Entry);
                 request.Delete(row.IsSkip ? keys.Skip(row.Path) : keys.Attempt(row.Path));
-                if (!row.IsSkip) request.Delete(keys.Outputs(row.Path + "/"), EtcdHistoryKeys.EndOf(keys.Outputs(row.Path + "/")));
+                if (!row.IsSkip) request.Delete(keys.Outputs(row.Path + "/"), EtcdHistoryKeys.PrefixEnd(keys.Outputs(row.Path + "/")));
             }
 
-            await connection.TxnAsync(What, request, c);
+            await connection.TxnAsync(Operation, request, c);
         });
     }
 
     // Trim points only move forward, even if two nodes trim the same jobs.
-    public async Task MarkAsync((string Job, long Through)[] marks, CancellationToken cancel)
+    public async Task AdvanceTrimPointsAsync((string Job, long Through)[] marks, CancellationToken cancel)
     {
-        for (var turn = 0; turn < MaxTurns; turn++)
+        for (var turn = 0; turn < MaxTries; turn++)
         {
             var request = new TxnRequest();
-            var before = await reader.TrimmedAsync(marks.Select(m => m.Job), cancel);
+            var before = await reader.ReadTrimPointsAsync(marks.Select(m => m.Job), cancel);
             for (var i = 0; i < marks.Length; i++)
             {
                 if (before[i]?.Through >= marks[i].Through) continue;
                 var key = keys.Trimmed(marks[i].Job);
-                request.Unchanged(key, before[i]?.Revision ?? 0);
+                request.RequireRevision(key, before[i]?.Revision ?? 0);
                 request.Put(key, ByteString.CopyFromUtf8(marks[i].Through.ToString(CultureInfo.InvariantCulture)));
             }
 
-            if (request.Success.Count == 0 || (await connection.TxnAsync(What, request, cancel)).Succeeded) return;
+            if (request.Success.Count == 0 || (await connection.TxnAsync(Operation, request, cancel)).Succeeded) return;
         }
 
         throw new StoreUnavailableException(

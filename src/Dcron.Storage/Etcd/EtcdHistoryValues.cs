@@ -14,53 +14,53 @@ internal static class EtcdHistoryValues
     public const int ChunkSize = 512 * 1024;
 
     // Output up to this size is stored in the row instead of in separate keys.
-    private const int Inline = 512;
+    private const int MaxInlineOutputBytes = 512;
 
     /// <summary>Serializes the row with a short output inline. A longer output is returned as chunks for separate keys.</summary>
-    public static (ByteString Value, List<ByteString> Chunks) Of(AttemptRow row)
+    public static (ByteString Value, List<ByteString> Chunks) Serialize(AttemptRow row)
     {
         // A manual run's request may exceed the value size limit, which would block the whole batch.
         if (row.Request is { Length: > ChunkSize / 4 } request) row = row with { Request = StoredRequest.Shorten(request) };
-        if (Encoding.UTF8.GetByteCount(row.Output) <= Inline) return (Json(row), []);
-        return (Json(row with { Output = "" }), [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]);
+        if (Encoding.UTF8.GetByteCount(row.Output) <= MaxInlineOutputBytes) return (ToJson(row), []);
+        return (ToJson(row with { Output = "" }), [.. Encoding.UTF8.GetBytes(row.Output).Chunk(ChunkSize).Select(c => UnsafeByteOperations.UnsafeWrap(c))]);
     }
 
-    public static ByteString Of(SkipRow row) => Json(row);
+    public static ByteString Serialize(SkipRow row) => ToJson(row);
 
-    public static AttemptRow Attempt(ByteString value) => Row<AttemptRow>(value);
+    public static AttemptRow ParseAttempt(ByteString value) => FromJson<AttemptRow>(value);
 
-    public static SkipRow Skip(ByteString value) => Row<SkipRow>(value);
+    public static SkipRow ParseSkip(ByteString value) => FromJson<SkipRow>(value);
 
     /// <summary>An attempt's index value: its size and the fields needed for searching and counting.</summary>
-    public static ByteString Entry(AttemptRow row, int size) =>
+    public static ByteString FormatIndexEntry(AttemptRow row, int size) =>
         ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.Finished} {row.Outcome} {row.Trigger} {row.Started} {row.ToStart}"));
 
     /// <summary>A skip's index value: its size and decision time.</summary>
-    public static ByteString Entry(SkipRow row, int size) => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
+    public static ByteString FormatIndexEntry(SkipRow row, int size) => ByteString.CopyFromUtf8(string.Create(CultureInfo.InvariantCulture, $"{size} {row.At}"));
 
     /// <summary>Returns an indexed record's size in bytes and its end time in Unix milliseconds.</summary>
-    public static (long Size, long Ended) SizeOf(ByteString entry)
+    public static (long Size, long Ended) ParseSizeAndEndTime(ByteString entry)
     {
         var parts = entry.ToStringUtf8().Split(' ');
-        return (Number(parts[0]), Number(parts[1]));
+        return (ParseNumber(parts[0]), ParseNumber(parts[1]));
     }
 
     /// <summary>Builds a partial attempt from its path and index value.</summary>
-    public static AttemptRow Found(string path, ByteString entry)
+    public static AttemptRow ParseIndexEntry(string path, ByteString entry)
     {
-        var (names, told) = (path.Split('/'), entry.ToStringUtf8().Split(' '));
+        var (names, fields) = (path.Split('/'), entry.ToStringUtf8().Split(' '));
         return new AttemptRow
         {
             Job = names[0],
-            Due = EtcdHistoryKeys.DueOf(isSkip: false, path).Due / 1000,
+            Due = EtcdHistoryKeys.ParseJobAndDueTime(isSkip: false, path).Due / 1000,
             Suffix = names[1].Split('.')[1],
             Node = string.Join('/', names[2..^1]),
-            Number = (int)Number(names[^1]),
-            Finished = Number(told[1]),
-            Outcome = (int)Number(told[2]),
-            Trigger = (int)Number(told[3]),
-            Started = told[4].Length == 0 ? null : Number(told[4]),
-            ToStart = told is [_, _, _, _, _, { Length: > 0 } toStart] ? Number(toStart) : null,
+            Number = (int)ParseNumber(names[^1]),
+            Finished = ParseNumber(fields[1]),
+            Outcome = (int)ParseNumber(fields[2]),
+            Trigger = (int)ParseNumber(fields[3]),
+            Started = fields[4].Length == 0 ? null : ParseNumber(fields[4]),
+            ToStart = fields is [_, _, _, _, _, { Length: > 0 } toStart] ? ParseNumber(toStart) : null,
             Revision = 0,
             ExitCode = null,
             Reason = "",
@@ -69,11 +69,11 @@ internal static class EtcdHistoryValues
         };
     }
 
-    public static string Output(IEnumerable<ByteString> chunks) => Encoding.UTF8.GetString([.. chunks.SelectMany(c => c)]);
+    public static string JoinOutput(IEnumerable<ByteString> chunks) => Encoding.UTF8.GetString([.. chunks.SelectMany(c => c)]);
 
-    private static long Number(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+    private static long ParseNumber(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    private static ByteString Json<T>(T row) => UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(row));
+    private static ByteString ToJson<T>(T row) => UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(row));
 
-    private static T Row<T>(ByteString value) => JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A history row is null.");
+    private static T FromJson<T>(ByteString value) => JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A history row is null.");
 }

@@ -16,25 +16,25 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     private const int ReplacedPerTransaction = MaxOperations / 4;
     private const int SkipsPerTransaction = MaxOperations / 2;
     private const int BytesPerTransaction = 1_000_000;
-    private const int AtOnce = 4;
+    private const int MaxParallelRequests = 4;
 
     // Estimated bytes for a skip's names, times and schedule.
     private const long SkipSize = 250;
-    private const int MaxTurns = 10;
+    private const int MaxRetries = 10;
 
     /// <returns>The approximate number of bytes written.</returns>
     public async Task<long> WriteAsync(IEnumerable<AttemptRow> attempts, IReadOnlyList<SkipRow> skips, CancellationToken cancel)
     {
-        var pending = attempts.Select(Pending.Of).ToList();
-        var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
-        await Parallel.ForEachAsync(pending.Where(p => p.Chunks.Count > 1), options, async (p, c) => await FurtherChunksAsync(p, c));
-        await Parallel.ForEachAsync(Packs(pending), options, async (pack, c) => await UpsertAsync(pack, c));
+        var pending = attempts.Select(Pending.FromRow).ToList();
+        var options = new ParallelOptions { MaxDegreeOfParallelism = MaxParallelRequests, CancellationToken = cancel };
+        await Parallel.ForEachAsync(pending.Where(p => p.Chunks.Count > 1), options, async (p, c) => await WriteExtraChunksAsync(p, c));
+        await Parallel.ForEachAsync(SplitIntoBatches(pending), options, async (pack, c) => await UpsertAsync(pack, c));
         await Parallel.ForEachAsync(skips.Chunk(SkipsPerTransaction), options, async (pack, c) => await UpsertAsync(pack, c));
         return pending.Sum(p => (long)p.Size) + skips.Sum(s => SkipSize + s.Reason.Length);
     }
 
     // These chunks are invisible to readers until the record is written, which happens together with the first chunk.
-    private async Task FurtherChunksAsync(Pending pending, CancellationToken cancel)
+    private async Task WriteExtraChunksAsync(Pending pending, CancellationToken cancel)
     {
         for (var n = 1; n < pending.Chunks.Count; n++)
         {
@@ -46,7 +46,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     private async Task UpsertAsync(IReadOnlyList<Pending> pack, CancellationToken cancel)
     {
         var left = await TryUpsertAsync(pack, cancel);
-        for (var turn = 0; turn < MaxTurns && left.Count > 0; turn++)
+        for (var turn = 0; turn < MaxRetries && left.Count > 0; turn++)
         {
             var still = new List<Pending>();
             foreach (var some in left.Chunk(ReplacedPerTransaction)) still.AddRange(await TryUpsertAsync(some, cancel));
@@ -64,18 +64,18 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         foreach (var pending in pack) Add(request, pending);
         var answer = await connection.TxnAsync("Writing the history", request, cancel);
         if (answer.Succeeded) return [];
-        return [.. pack.Select((p, i) => p.Found(answer.Responses[i].ResponseRange)).Where(p => p.Before is null || p.Row.Evidence >= p.Before.Evidence)];
+        return [.. pack.Select((p, i) => p.WithStoredRow(answer.Responses[i].ResponseRange)).Where(p => p.Before is null || p.Row.Evidence >= p.Before.Evidence)];
     }
 
     private void Add(TxnRequest request, Pending pending)
     {
         var (row, path) = (pending.Row, pending.Path);
-        request.Unchanged(keys.Attempt(path), pending.Revision);
-        request.ElseRead(keys.Attempt(path));
+        request.RequireRevision(keys.Attempt(path), pending.Revision);
+        request.ReadOnFailure(keys.Attempt(path));
         request.Put(keys.Attempt(path), pending.Value);
-        request.Put(keys.NewestOf(isSkip: false, path), EtcdHistoryValues.Entry(row, pending.Size));
+        request.Put(keys.IndexKey(isSkip: false, path), EtcdHistoryValues.FormatIndexEntry(row, pending.Size));
         if (pending.Chunks.Count > 0) request.Put(keys.Output(path, 0), pending.Chunks[0]);
-        if (pending.Before is not null) request.Delete(keys.Output(path, pending.Chunks.Count), EtcdHistoryKeys.EndOf(keys.Outputs(path + "/")));
+        if (pending.Before is not null) request.Delete(keys.Output(path, pending.Chunks.Count), EtcdHistoryKeys.PrefixEnd(keys.Outputs(path + "/")));
     }
 
     // For skips, the last write wins.
@@ -84,15 +84,15 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         var request = new TxnRequest();
         foreach (var skip in skips)
         {
-            var (path, value) = (EtcdHistoryKeys.Path(skip), EtcdHistoryValues.Of(skip));
+            var (path, value) = (EtcdHistoryKeys.Path(skip), EtcdHistoryValues.Serialize(skip));
             request.Put(keys.Skip(path), value);
-            request.Put(keys.NewestOf(isSkip: true, path), EtcdHistoryValues.Entry(skip, value.Length));
+            request.Put(keys.IndexKey(isSkip: true, path), EtcdHistoryValues.FormatIndexEntry(skip, value.Length));
         }
 
         return connection.TxnAsync("Writing the history", request, cancel);
     }
 
-    private static IEnumerable<List<Pending>> Packs(IEnumerable<Pending> all)
+    private static IEnumerable<List<Pending>> SplitIntoBatches(IEnumerable<Pending> all)
     {
         List<Pending> pack = [];
         var (bytes, operations) = (0, 0);
@@ -118,14 +118,14 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     /// <param name="Revision">The stored row's revision, or 0 if there is none.</param>
     private sealed record Pending(AttemptRow Row, string Path, ByteString Value, IReadOnlyList<ByteString> Chunks, int Size, AttemptRow? Before, long Revision)
     {
-        public static Pending Of(AttemptRow row)
+        public static Pending FromRow(AttemptRow row)
         {
-            var (value, chunks) = EtcdHistoryValues.Of(row);
+            var (value, chunks) = EtcdHistoryValues.Serialize(row);
             return new Pending(row, EtcdHistoryKeys.Path(row), value, chunks, value.Length + chunks.Sum(c => c.Length), null, 0);
         }
 
-        public Pending Found(RangeResponse found) => found.Kvs is [var kv]
-            ? this with { Before = EtcdHistoryValues.Attempt(kv.Value), Revision = kv.ModRevision }
+        public Pending WithStoredRow(RangeResponse found) => found.Kvs is [var kv]
+            ? this with { Before = EtcdHistoryValues.ParseAttempt(kv.Value), Revision = kv.ModRevision }
             : this with { Before = null, Revision = 0 };
     }
 }

@@ -14,7 +14,7 @@ namespace Dcron.Storage.Etcd;
 internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, HistoryLimit limit)
     : IPackStore
 {
-    private const string What = "Writing the history", Reading = "Reading the history";
+    private const string WriteOperation = "Writing the history", ReadOperation = "Reading the history";
     private const int FirstPage = 4;
     private const int PacksPerTransaction = 60;
     private const int BytesPerTransaction = 1_000_000;
@@ -26,30 +26,30 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
 
     public async Task<long?> HorizonAsync(CancellationToken cancel) => (await ReadHorizonAsync(cancel)).Due;
 
-    public async Task ExtendAsync(long horizon, CancellationToken cancel)
+    public async Task ExtendHorizonAsync(long horizon, CancellationToken cancel)
     {
         while (await ReadHorizonAsync(cancel) is var (due, revision) && (due is null || due < horizon))
         {
             var request = new TxnRequest();
-            request.Unchanged(keys.Horizon, revision);
+            request.RequireRevision(keys.Horizon, revision);
             request.Put(keys.Horizon, ByteString.CopyFromUtf8($"{horizon}"));
-            if (due is null) await ExplainedAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
-            if ((await ExplainedAsync(() => connection.TxnAsync(What, request, cancel))).Succeeded) return;
+            if (due is null) await WrapErrorsAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
+            if ((await WrapErrorsAsync(() => connection.TxnAsync(WriteOperation, request, cancel))).Succeeded) return;
         }
     }
 
     public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var range = reader.KeysAsync(keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)), keys.PackHeadsFrom(shelf, from - 1), descending: false, cancel);
+        var range = reader.ScanAsync(keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)), keys.PackHeadsFrom(shelf, from - 1), descending: false, cancel);
         await using var heads = range.GetAsyncEnumerator(cancel);
         for (var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage; ; most = Math.Min(4 * most, PacksPerTransaction))
         {
             var (page, request) = (new List<Pack>(), new TxnRequest());
-            while (page.Count < most && await ExplainedAsync(() => heads.MoveNextAsync().AsTask()))
-                if (HeadOf(heads.Current).Pack is var head && head.First <= through) page.Add(head);
+            while (page.Count < most && await WrapErrorsAsync(() => heads.MoveNextAsync().AsTask()))
+                if (ParseHeader(heads.Current).Pack is var head && head.First <= through) page.Add(head);
             if (page.Count == 0) yield break;
             foreach (var pack in page) request.Read(new RangeRequest { Key = keys.PackData(pack) });
-            var answer = await ExplainedAsync(() => connection.TxnAsync(Reading, request, cancel));
+            var answer = await WrapErrorsAsync(() => connection.TxnAsync(ReadOperation, request, cancel));
 
             // A missing pack was folded or trimmed concurrently.
             foreach (var (pack, found) in page.Zip(answer.Responses))
@@ -58,14 +58,14 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
     }
 
     // Each transaction commits only if all old packs that it or a later one touches are unchanged.
-    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => ExplainedAsync(async () =>
+    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => WrapErrorsAsync(async () =>
     {
         var untouched = old.ToDictionary(pack => pack.Id);
         var steps = new Queue<Pack>([.. fresh, .. old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default })]);
         while (steps.Count > 0)
         {
             var request = new TxnRequest();
-            foreach (var pack in untouched.Values) request.Unchanged(keys.PackHead(pack), pack.Version);
+            foreach (var pack in untouched.Values) request.RequireRevision(keys.PackHead(pack), pack.Version);
             for (var (count, bytes) = (0, 0); count < PacksPerTransaction && steps.TryPeek(out var pack); count++)
             {
                 if ((bytes += pack.Data.Length) > BytesPerTransaction && count > 0) break;
@@ -73,24 +73,24 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
                 untouched.Remove(pack.Id);
             }
 
-            if (!(await connection.TxnAsync(What, request, cancel)).Succeeded) return false;
+            if (!(await connection.TxnAsync(WriteOperation, request, cancel)).Succeeded) return false;
         }
 
         return true;
     });
 
-    public Task<long?> ExcessAsync(CancellationToken cancel) => ExplainedAsync<long?>(async () =>
+    public Task<long?> FindEvictionCutoffAsync(CancellationToken cancel) => WrapErrorsAsync<long?>(async () =>
     {
         var sizes = new Dictionary<long, long>();
         var (start, end) = (keys.PackHeadsFrom(0, Pack.Latest), keys.PackHeadsFrom(Shelves.Log, Pack.Latest));
-        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, EtcdHistoryReader.SmallRows))
+        await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize))
         {
-            var (pack, size) = HeadOf(kv);
+            var (pack, size) = ParseHeader(kv);
             sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
         }
 
-        Bytes = Math.Min(limit.ForPacks, sizes.Values.Sum());
-        return limit.PackExcess(sizes);
+        Bytes = Math.Min(limit.MaxPackBytes, sizes.Values.Sum());
+        return limit.FindPackEvictionCutoff(sizes);
     });
 
     private void Add(TxnRequest request, Pack pack)
@@ -106,14 +106,14 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
         request.Put(keys.PackData(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
     }
 
-    private static (Pack Pack, long Size) HeadOf(KeyValue head)
+    private static (Pack Pack, long Size) ParseHeader(KeyValue head)
     {
         var numbers = Array.ConvertAll(head.Value.ToStringUtf8().Split(' '), long.Parse);
         return (new Pack((int)numbers[0], numbers[1], numbers[2], numbers[3], default), numbers[4]);
     }
 
     private async Task<(long? Due, long Revision)> ReadHorizonAsync(CancellationToken cancel) =>
-        (await ExplainedAsync(() => connection.RangeAsync(Reading, new RangeRequest { Key = keys.Horizon }, cancel))).Kvs is [var kv]
+        (await WrapErrorsAsync(() => connection.RangeAsync(ReadOperation, new RangeRequest { Key = keys.Horizon }, cancel))).Kvs is [var kv]
             ? (long.Parse(kv.Value.Span), kv.ModRevision)
             : (null, 0);
 }

@@ -9,7 +9,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>The history's schema version in etcd, which also represents the storage format of the whole store.</summary>
 internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    private const string What = "Initializing the history";
+    private const string Operation = "Initializing the history";
 
     /// <summary>Release 0.1.0 wrote version 2, so the version is one ahead of the format.</summary>
     public static string VersionOf(StoreFormat format) => ((int)format + 1).ToString(CultureInfo.InvariantCulture);
@@ -28,27 +28,27 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
         }
     }
 
-    public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => AtLeast((await ReadAsync(cancel)).Version);
+    public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => GetMinimumFormat((await ReadAsync(cancel)).Version);
 
     public async Task<bool> RaiseAsync(StoreFormat format, CancellationToken cancel)
     {
-        while (await ReadAsync(cancel) is var (version, revision) && AtLeast(version) < format)
+        while (await ReadAsync(cancel) is var (version, revision) && GetMinimumFormat(version) < format)
             if (await TryWriteAsync(format, revision, cancel)) return true;
         return false;
     }
 
     // An unknown version belongs to a newer release and must not be overwritten.
-    private static StoreFormat AtLeast(string? version) => version is null ? StoreFormat.V1 : FormatOf(version) ?? StoreFormat.V3;
+    private static StoreFormat GetMinimumFormat(string? version) => version is null ? StoreFormat.V1 : FormatOf(version) ?? StoreFormat.V3;
 
     private async Task<(string? Version, long Revision)> ReadAsync(CancellationToken cancel) =>
-        (await connection.RangeAsync(What, new RangeRequest { Key = keys.Version }, cancel)).Kvs is [var kv]
+        (await connection.RangeAsync(Operation, new RangeRequest { Key = keys.Version }, cancel)).Kvs is [var kv]
             ? (kv.Value.ToStringUtf8(), kv.ModRevision)
             : (null, 0);
 
     private async Task<bool> TryWriteAsync(StoreFormat format, long revision, CancellationToken cancel)
     {
         var request = new TxnRequest();
-        request.Unchanged(keys.Version, revision);
+        request.RequireRevision(keys.Version, revision);
         request.Put(keys.Version, ByteString.CopyFromUtf8(VersionOf(format)));
         return (await connection.TxnAsync("Writing the schema version", request, cancel)).Succeeded;
     }

@@ -7,12 +7,12 @@ namespace Dcron.Storage.Etcd;
 public static class EtcdStatus
 {
     /// <param name="members">The managed etcd's members, whose report takes precedence. Null for an external etcd.</param>
-    public static StoreStatus? Of(EtcdHealth? latest, KnownMembers? members = null) => (members?.Report?.Over(latest) ?? latest) is { } health
-        ? new StoreStatus(health.Description, health.Condition == EtcdCondition.Healthy, health.Condition == EtcdCondition.Unhealthy, RemedyOf(members))
+    public static StoreStatus? FromHealth(EtcdHealth? latest, KnownMembers? members = null) => (members?.Report?.CombineWith(latest) ?? latest) is { } health
+        ? new StoreStatus(health.Description, health.Condition == EtcdCondition.Healthy, health.Condition == EtcdCondition.Unhealthy, GetRemedy(members))
         : null;
 
     // The managed etcd's report includes its own recovery steps. The manual page covers an external etcd.
-    private static string RemedyOf(KnownMembers? members) => members?.Report is { Warns: true }
+    private static string GetRemedy(KnownMembers? members) => members?.Report is { IsWarning: true }
         ? "Run 'dcrond store status' on a scheduler node to follow the recovery."
         : "See docs/operate/etcd.md for recovery steps.";
 }

@@ -5,7 +5,7 @@ namespace Dcron.Storage.EtcdMembers;
 /// <summary>The last known etcd members, saved so that the node can reconnect to the store.</summary>
 /// <param name="Voters">Client URLs of the voting members. Learners do not serve clients.</param>
 /// <param name="Version">The oldest etcd version among the members, or null if unknown.</param>
-public sealed record Remembered(string[] Voters, int Members, Version? Version)
+public sealed record SavedMembership(string[] Voters, int Members, Version? Version)
 {
     /// <summary>This node must bootstrap the store. Set only once, so that a node that lost its data does not create an empty store.</summary>
     public bool Founds { get; init; }
@@ -17,31 +17,31 @@ public sealed record Remembered(string[] Voters, int Members, Version? Version)
 /// <summary>The last observed etcd members. The reconciler writes them, and every store client reads them.</summary>
 public sealed class KnownMembers(StoreFolder folder)
 {
-    private volatile Kept? kept;
+    private volatile CachedFile? cached;
 
     /// <summary>Null until this process has polled the members.</summary>
     public StoreReport? Report { get; set; }
 
-    public Remembered Last => Read().Remembered;
+    public SavedMembership Last => Read().Remembered;
 
     public IReadOnlyList<Uri> Voters => Read().Voters;
 
-    public void Keep(Remembered next)
+    public void Save(SavedMembership next)
     {
         var text = JsonSerializer.Serialize(next);
-        if (text == kept?.Text) return;
+        if (text == cached?.Text) return;
         StoreFolder.Write(folder.Members, text);
-        kept = Parse(text);
+        cached = Parse(text);
     }
 
-    private Kept Read() => kept ??= Parse(File.ReadAllText(folder.Members));
+    private CachedFile Read() => cached ??= Parse(File.ReadAllText(folder.Members));
 
-    private Kept Parse(string text)
+    private CachedFile Parse(string text)
     {
         try
         {
-            return JsonSerializer.Deserialize<Remembered>(text) is { Voters.Length: > 0 } read
-                ? new Kept(text, read, [.. read.Voters.Select(v => new Uri(v))])
+            return JsonSerializer.Deserialize<SavedMembership>(text) is { Voters.Length: > 0 } read
+                ? new CachedFile(text, read, [.. read.Voters.Select(v => new Uri(v))])
                 : throw new JsonException("The file lists no members.");
         }
         catch (Exception e) when (e is JsonException or UriFormatException)
@@ -52,5 +52,5 @@ public sealed class KnownMembers(StoreFolder folder)
         }
     }
 
-    private sealed record Kept(string Text, Remembered Remembered, Uri[] Voters);
+    private sealed record CachedFile(string Text, SavedMembership Remembered, Uri[] Voters);
 }

@@ -35,23 +35,23 @@ public static class StoreCertificates
             $"{folder.Authority} does not contain a certificate and its private key. "
                 + "Copy it from another scheduler node, or see 'dcrond store new-authority'.");
         using var present = TryRead(folder.Certificate);
-        var serves = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
-        if (serves && File.Exists(folder.Trusted)) return authority.Subject;
+        var isValid = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
+        if (isValid && File.Exists(folder.Trusted)) return authority.Subject;
 
         StoreFolder.Write(folder.Trusted, authority.ExportCertificatePem() + "\n");
         StoreFolder.Write(folder.Certificate, Issue(authority, host, now));
         return authority.Subject;
     }
 
-    public static SslClientAuthenticationOptions OfClient(StoreFolder folder)
+    public static SslClientAuthenticationOptions CreateClientOptions(StoreFolder folder)
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.DisableCertificateDownloads = true;
         policy.CustomTrustStore.ImportFromPemFile(folder.Trusted);
-        return new SslClientAuthenticationOptions { CertificateChainPolicy = policy, LocalCertificateSelectionCallback = (_, _, _, _, _) => Own(folder) };
+        return new SslClientAuthenticationOptions { CertificateChainPolicy = policy, LocalCertificateSelectionCallback = (_, _, _, _, _) => GetClientCertificate(folder) };
     }
 
-    private static X509Certificate2 Own(StoreFolder folder) => folder.ClientCertificate.Get(folder.Certificate);
+    private static X509Certificate2 GetClientCertificate(StoreFolder folder) => folder.ClientCertificate.Get(folder.Certificate);
 
     private static string Issue(X509Certificate2 authority, string host, DateTimeOffset now)
     {

@@ -6,30 +6,30 @@ namespace Dcron.Storage.EtcdMembers;
 /// <summary>The files of the node's etcd member, in the <c>store</c> subdirectory of the data directory.</summary>
 public sealed class StoreFolder(string dataDir)
 {
-    private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+    private const UnixFileMode OwnerReadWrite = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     public string Root { get; } = Path.Combine(dataDir, "store");
 
     /// <summary>The certificate and key of the store's CA, identical on all scheduler nodes.</summary>
-    public string Authority => In("authority.pem");
+    public string Authority => PathTo("authority.pem");
 
     /// <summary>The CA certificate without its key, as etcd requires.</summary>
-    public string Trusted => In("trusted.pem");
+    public string Trusted => PathTo("trusted.pem");
 
     /// <summary>This node's certificate and key in one file, so that a renewal is one rename.</summary>
-    public string Certificate => In("member.pem");
+    public string Certificate => PathTo("member.pem");
 
-    public string Members => In("members.json");
+    public string Members => PathTo("members.json");
 
-    public string Data => In("data");
+    public string Data => PathTo("data");
 
     public string Database => Path.Combine(Data, "member", "snap", "db");
 
-    public string Snapshots => In("snapshots");
+    public string Snapshots => PathTo("snapshots");
 
-    public string Log => In("etcd.log");
+    public string Log => PathTo("etcd.log");
 
-    public string Pid => In("etcd.pid");
+    public string Pid => PathTo("etcd.pid");
 
     /// <summary>Whether etcd has a write-ahead log, which identifies its cluster.</summary>
     public bool HasData => Directory.Exists(Path.Combine(Data, "member", "wal"));
@@ -39,13 +39,13 @@ public sealed class StoreFolder(string dataDir)
     public static void Create(string folder)
     {
         if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(folder);
-        else Directory.CreateDirectory(folder, Own | UnixFileMode.UserExecute);
+        else Directory.CreateDirectory(folder, OwnerReadWrite | UnixFileMode.UserExecute);
     }
 
     public static FileStream CreateFile(string path)
     {
         var options = new FileStreamOptions { Mode = FileMode.Create, Access = FileAccess.ReadWrite };
-        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = Own;
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = OwnerReadWrite;
         return new FileStream(path, options);
     }
 
@@ -72,7 +72,7 @@ public sealed class StoreFolder(string dataDir)
     }
 
     /// <exception cref="StartException">The directory was not created by init or join, or belongs to another user.</exception>
-    public void Require()
+    public void EnsureInitialized()
     {
         if (File.Exists(Authority) && File.Exists(Members)) return;
         throw new StartException(
@@ -86,11 +86,11 @@ public sealed class StoreFolder(string dataDir)
     /// <exception cref="StartException">Another process holds the lock.</exception>
     public IDisposable Lock()
     {
-        Require();
+        EnsureInitialized();
         try
         {
-            PrivateFile.CreateIfMissing(In("lock"));
-            return new FileStream(In("lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+            PrivateFile.CreateIfMissing(PathTo("lock"));
+            return new FileStream(PathTo("lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         }
         catch (IOException e)
         {
@@ -98,5 +98,5 @@ public sealed class StoreFolder(string dataDir)
         }
     }
 
-    private string In(string name) => Path.Combine(Root, name);
+    private string PathTo(string name) => Path.Combine(Root, name);
 }

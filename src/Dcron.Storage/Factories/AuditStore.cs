@@ -8,7 +8,7 @@ namespace Dcron.Storage.Factories;
 /// <summary>Opens the audit log in the journal's database. A change waits for both writes, so auditing adds no dependency on another server.</summary>
 public static class AuditStore
 {
-    public static IAuditStore Of(StorageOptions config) => config.Journal switch
+    public static IAuditStore Create(StorageOptions config) => config.Journal switch
     {
         null => new EtcdAuditStore(config.Etcd!.Settings, TimeProvider.System),
         { IsSqlite: true } => SqlAuditStore.OnSqlite(config.DataDir),

@@ -13,25 +13,25 @@ namespace Dcron.Storage.Factories;
 /// <summary>Opens the configured history store.</summary>
 public static class HistoryStore
 {
-    public static PackedHistory Of(StorageOptions config) => new(RowsOf(config), TimeProvider.System);
+    public static PackedHistory Create(StorageOptions config) => new(CreateRowStore(config), TimeProvider.System);
 
     /// <summary>Registers a scheduler node's history store, whose schema version marks the format of the whole store.</summary>
     public static IServiceCollection AddHistoryStore(this IServiceCollection services, StorageOptions config)
     {
         if (!config.IsScheduler) return services;
-        var history = Of(config);
+        var history = Create(config);
         return services.AddSingleton(history).AddSingleton(s => new FormatGate(
             new FormatMark(history.Rows),
-            () => RolesIn(Cluster.Get(s.GetRequiredService<ActorSystem>())),
+            () => GetMemberRoles(Cluster.Get(s.GetRequiredService<ActorSystem>())),
             s.GetRequiredService<ILogger<FormatGate>>(),
             TimeProvider.System));
     }
 
     // A node that has left drops the other members one by one, which must not count as their support for a new format.
-    private static IEnumerable<IReadOnlySet<string>> RolesIn(Cluster cluster) =>
+    private static IEnumerable<IReadOnlySet<string>> GetMemberRoles(Cluster cluster) =>
         cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
-    private static IRowStore RowsOf(StorageOptions config) => config.History switch
+    private static IRowStore CreateRowStore(StorageOptions config) => config.History switch
     {
         null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
         { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
@@ -47,7 +47,7 @@ public static class HistoryStore
             {
                 return await history.ReadFormatAsync(cancel);
             }
-            catch (StoreUnavailableException e) when (SqliteHistory.IsDamage(e.InnerException))
+            catch (StoreUnavailableException e) when (SqliteHistory.IsCorruption(e.InnerException))
             {
                 return StoreFormat.V3;
             }

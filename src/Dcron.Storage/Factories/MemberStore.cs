@@ -9,9 +9,9 @@ namespace Dcron.Storage.Factories;
 public static class MemberStore
 {
     /// <summary>Null if the node has no store, or one that other nodes cannot read.</summary>
-    public static IMemberStore? Of(StorageOptions config)
+    public static IMemberStore? Create(StorageOptions config)
     {
-        if (!config.KeepsList) return null;
+        if (!config.HasMembershipTable) return null;
         if (config.Journal is { } sql) return new PostgreSqlMemberStore(sql.ConnectionString);
         return new EtcdMemberStore(config.Etcd!.Settings, TimeProvider.System);
     }

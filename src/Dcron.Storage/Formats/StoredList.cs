@@ -12,7 +12,7 @@ internal sealed record StoredList(string Cluster, string Name, long Number, IRea
     private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
 
     public static string Write(MemberList list) => JsonSerializer.Serialize(
-        new StoredList(list.Cluster, list.Name, list.Number, [.. list.Members.Select(StoredNode.Of)], [.. list.Changes.Select(StoredChange.Of)]), Json);
+        new StoredList(list.Cluster, list.Name, list.Number, [.. list.Members.Select(StoredNode.From)], [.. list.Changes.Select(StoredChange.From)]), Json);
 
     public static MemberList Read(string text)
     {
@@ -20,19 +20,19 @@ internal sealed record StoredList(string Cluster, string Name, long Number, IRea
         return new MemberList(stored.Cluster, stored.Name, stored.Number, StoredNode.Read(stored.Members), [.. stored.Changes.Select(c => c.Read())]);
     }
 
-    public static string WriteBeat(ListBeat beat) => JsonSerializer.Serialize(new StoredBeat(StoredNode.Of(beat.Node), beat.Count, beat.Belongs), Json);
+    public static string WriteHeartbeat(StoreHeartbeat beat) => JsonSerializer.Serialize(new StoredBeat(StoredNode.From(beat.Node), beat.Count, beat.IsInCluster), Json);
 
-    public static ListBeat ReadBeat(string text)
+    public static StoreHeartbeat ReadHeartbeat(string text)
     {
         var stored = JsonSerializer.Deserialize<StoredBeat>(text, Json) ?? throw new JsonException("A scheduler node's heartbeat is null.");
-        return new ListBeat(stored.Node.Read(), stored.Count, stored.Belongs);
+        return new StoreHeartbeat(stored.Node.Read(), stored.Count, stored.Belongs);
     }
 }
 
 /// <param name="Process">Distinguishes successive processes of the same node.</param>
 internal sealed record StoredNode(long Process, string Name, string Address)
 {
-    public static StoredNode Of(ListedNode node) => new(node.Process.Value, node.Name, node.Address);
+    public static StoredNode From(ListedNode node) => new(node.Process.Value, node.Name, node.Address);
 
     public static ImmutableArray<ListedNode> Read(IEnumerable<StoredNode>? nodes) => [.. (nodes ?? []).Select(n => n.Read())];
 
@@ -41,8 +41,8 @@ internal sealed record StoredNode(long Process, string Name, string Address)
 
 internal sealed record StoredChange(string Id, int Kind, string By, string? Why, DateTimeOffset At, IReadOnlyList<StoredNode>? Nodes, long Number, bool Free)
 {
-    public static StoredChange Of(ListChange change) =>
-        new(change.Id, (int)change.Kind, change.By, change.Why, change.At, [.. change.Nodes.Select(StoredNode.Of)], change.Number, change.Free);
+    public static StoredChange From(ListChange change) =>
+        new(change.Id, (int)change.Kind, change.By, change.Why, change.At, [.. change.Nodes.Select(StoredNode.From)], change.Number, change.Free);
 
     public ListChange Read() => new(Id, (ListChangeKind)Kind, By, Why ?? "", At, StoredNode.Read(Nodes)) { Number = Number, Free = Free };
 }

@@ -17,42 +17,42 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
 
     // Maps a peer URL to its node, as "name key". These keys are outside the cluster's prefix, which holds only cluster data.
-    private const string Notes = "dcron-store/nodes/", EndOfNotes = "dcron-store/nodes0";
+    private const string RegistrationPrefix = "dcron-store/nodes/", RegistrationRangeEnd = "dcron-store/nodes0";
 
     private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
-    private static readonly TimeSpan Reconnect = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan ReconnectBackoff = TimeSpan.FromMilliseconds(200);
 
     private readonly ConcurrentDictionary<string, GrpcChannel> channels = new();
 
     // The voter that answered the last poll.
-    private string serving = settings.ClientUrl;
+    private string currentUrl = settings.ClientUrl;
 
     /// <summary>The certificate error of the last poll, or null if there was none.</summary>
-    public string? Distrust { get; private set; }
+    public string? CertificateError { get; private set; }
 
-    private Cluster.ClusterClient Cluster => new(To(serving));
+    private Cluster.ClusterClient Cluster => new(GetChannel(currentUrl));
 
     /// <summary>The members sorted by name, or null if there is no quorum.</summary>
-    public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<StoreMember>?> ListMembersAsync(CancellationToken cancel)
     {
-        Distrust = null;
-        foreach (var url in settings.Known.Last.Voters.Prepend(serving).Append(settings.ClientUrl).Distinct())
+        CertificateError = null;
+        foreach (var url in settings.Known.Last.Voters.Prepend(currentUrl).Append(settings.ClientUrl).Distinct())
         {
             try
             {
                 // A lagging member still returns its member list, but fails a linearizable read, so read first. Read the registrations again after the list, or a new member could be mistaken for a revoked one that had its address.
-                await ReadNotesAsync(url, cancel);
-                serving = url;
-                var listed = await Cluster.MemberListAsync(new MemberListRequest(), Soon(cancel));
-                var notes = await ReadNotesAsync(url, cancel);
-                var members = await Task.WhenAll(listed.Members.Select(m => AskAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel)));
+                await ReadRegistrationsAsync(url, cancel);
+                currentUrl = url;
+                var listed = await Cluster.MemberListAsync(new MemberListRequest(), DefaultCallOptions(cancel));
+                var notes = await ReadRegistrationsAsync(url, cancel);
+                var members = await Task.WhenAll(listed.Members.Select(m => ProbeMemberAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel)));
                 return [.. members.OrderBy(m => m.Name, StringComparer.Ordinal)];
             }
             catch (RpcException e)
             {
                 cancel.ThrowIfCancellationRequested();
                 if (e.GetBaseException() is AuthenticationException)
-                    Distrust = $"The certificate of {url} was rejected. Check that both nodes have the same store/authority.pem and that their clocks agree.";
+                    CertificateError = $"The certificate of {url} was rejected. Check that both nodes have the same store/authority.pem and that their clocks agree.";
             }
         }
 
@@ -64,7 +64,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     {
         try
         {
-            return await MaintenanceOf(url).StatusAsync(new StatusRequest(), Soon(cancel));
+            return await GetMaintenanceClient(url).StatusAsync(new StatusRequest(), DefaultCallOptions(cancel));
         }
         catch (RpcException)
         {
@@ -73,22 +73,22 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
         }
     }
 
-    public Maintenance.MaintenanceClient MaintenanceOf(string url) => new(To(url));
+    public Maintenance.MaintenanceClient GetMaintenanceClient(string url) => new(GetChannel(url));
 
-    public async Task NoteSelfAsync(string name, string key, CancellationToken cancel) =>
-        await new KV.KVClient(To(serving)).PutAsync(new PutRequest { Key = Bytes(Notes + settings.PeerUrl), Value = Bytes($"{name} {key}") }, Soon(cancel));
+    public async Task RegisterSelfAsync(string name, string key, CancellationToken cancel) =>
+        await new KV.KVClient(GetChannel(currentUrl)).PutAsync(new PutRequest { Key = Bytes(RegistrationPrefix + settings.PeerUrl), Value = Bytes($"{name} {key}") }, DefaultCallOptions(cancel));
 
     public async Task AddSelfAsync(CancellationToken cancel) =>
-        await Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true }, Soon(cancel));
+        await Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true }, DefaultCallOptions(cancel));
 
-    public async Task MoveHereAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberUpdateAsync(new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } }, Soon(cancel));
+    public async Task UpdatePeerUrlAsync(StoreMember member, CancellationToken cancel) =>
+        await Cluster.MemberUpdateAsync(new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } }, DefaultCallOptions(cancel));
 
     public async Task PromoteAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, Soon(cancel));
+        await Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, DefaultCallOptions(cancel));
 
     public async Task RemoveAsync(StoreMember member, CancellationToken cancel) =>
-        await Cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, Soon(cancel));
+        await Cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, DefaultCallOptions(cancel));
 
     public void Dispose()
     {
@@ -96,46 +96,46 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
     }
 
     // gRPC compares deadlines with the system clock.
-    public static CallOptions Within(TimeSpan time, CancellationToken cancel) =>
+    public static CallOptions CreateCallOptions(TimeSpan time, CancellationToken cancel) =>
         new(deadline: (TimeProvider.System.GetUtcNow() + time).UtcDateTime, cancellationToken: cancel);
 
-    private CallOptions Soon(CancellationToken cancel) => Within(timeout ?? DefaultTimeout, cancel);
+    private CallOptions DefaultCallOptions(CancellationToken cancel) => CreateCallOptions(timeout ?? DefaultTimeout, cancel);
 
     private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
 
-    private async Task<Dictionary<string, string[]>> ReadNotesAsync(string url, CancellationToken cancel)
+    private async Task<Dictionary<string, string[]>> ReadRegistrationsAsync(string url, CancellationToken cancel)
     {
-        var read = await new KV.KVClient(To(url)).RangeAsync(new RangeRequest { Key = Bytes(Notes), RangeEnd = Bytes(EndOfNotes) }, Soon(cancel));
-        return read.Kvs.ToDictionary(n => n.Key.ToStringUtf8()[Notes.Length..], n => n.Value.ToStringUtf8().Split(' ', 2));
+        var read = await new KV.KVClient(GetChannel(url)).RangeAsync(new RangeRequest { Key = Bytes(RegistrationPrefix), RangeEnd = Bytes(RegistrationRangeEnd) }, DefaultCallOptions(cancel));
+        return read.Kvs.ToDictionary(n => n.Key.ToStringUtf8()[RegistrationPrefix.Length..], n => n.Value.ToStringUtf8().Split(' ', 2));
     }
 
-    private async Task<StoreMember> AskAsync(Member member, string[]? note, CancellationToken cancel)
+    private async Task<StoreMember> ProbeMemberAsync(Member member, string[]? note, CancellationToken cancel)
     {
         var url = member.ClientURLs.FirstOrDefault();
         var status = url is null ? null : await StatusAsync(url, cancel);
         var name = member.Name.Length > 0 ? member.Name : note?[0] ?? $"{member.ID:x}";
         return new StoreMember(member.ID, name, member.PeerURLs[0], url, !member.IsLearner)
         {
-            Answers = status is { Leader: not 0 } && status.Header.MemberId == member.ID,
-            Version = status is null ? null : EtcdProgram.VersionOf(status.Version),
+            IsHealthy = status is { Leader: not 0 } && status.Header.MemberId == member.ID,
+            Version = status is null ? null : EtcdProgram.ParseVersion(status.Version),
             Key = note is [var noted, var key] && noted == name ? key : "",
         };
     }
 
-    private GrpcChannel To(string url) => channels.GetOrAdd(url, Open);
+    private GrpcChannel GetChannel(string url) => channels.GetOrAdd(url, Open);
 
     private GrpcChannel Open(string url) => GrpcChannel.ForAddress(url, new GrpcChannelOptions
     {
         HttpHandler = new SocketsHttpHandler
         {
-            SslOptions = StoreCertificates.OfClient(settings.Folder),
+            SslOptions = StoreCertificates.CreateClientOptions(settings.Folder),
             ConnectTimeout = timeout ?? DefaultTimeout,
             // A connection to a machine that lost power stays open, and would keep failing long after the machine is back.
             PooledConnectionLifetime = TimeSpan.FromSeconds(30),
             UseProxy = false,
         },
         DisposeHttpClient = true,
-        InitialReconnectBackoff = Reconnect,
-        MaxReconnectBackoff = Reconnect * 5,
+        InitialReconnectBackoff = ReconnectBackoff,
+        MaxReconnectBackoff = ReconnectBackoff * 5,
     });
 }

@@ -10,21 +10,21 @@ namespace Dcron.Storage.Managed;
 /// <summary>Routine etcd maintenance: daily snapshots, defragmentation and disk space checks.</summary>
 public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, EtcdAdmin admin, ILogger log)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan OperationTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Oldest first.</summary>
-    public static string[] SnapshotsIn(StoreFolder folder) =>
+    public static string[] ListSnapshots(StoreFolder folder) =>
         Directory.Exists(folder.Snapshots) ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)] : [];
 
     /// <summary>Defragmentation blocks a member, so members take turns in ten-minute windows. A lock would not work, because a full store rejects writes.</summary>
-    public static bool IsTurnOf(int member, int members, DateTimeOffset now)
+    public static bool IsDefragmentationWindow(int member, int members, DateTimeOffset now)
     {
         var minute = now.ToUnixTimeSeconds() / 60;
         return members == 1 || (minute / 10 % members == member && minute % 10 < 5);
     }
 
     /// <summary>Null if the disk has enough free space.</summary>
-    public string? DiskTrouble()
+    public string? GetDiskWarning()
     {
         var disk = new DriveInfo(settings.Folder.Root);
         return disk.AvailableFreeSpace < Math.Min(disk.TotalSize / 10, 2 * quota)
@@ -36,16 +36,16 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     public async Task SnapshotAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
         var file = Path.Combine(settings.Folder.Snapshots, $"{now.UtcDateTime:yyyy-MM-dd}.db");
-        var giver = members.Where(m => m is { Votes: true, Answers: true }).MaxBy(m => m.ClientUrl == settings.ClientUrl);
-        if (settings.Snapshots == 0 || giver is null || File.Exists(file)) return;
+        var source = members.Where(m => m is { IsVoter: true, IsHealthy: true }).MaxBy(m => m.ClientUrl == settings.ClientUrl);
+        if (settings.Snapshots == 0 || source is null || File.Exists(file)) return;
 
         StoreFolder.Create(settings.Folder.Snapshots);
-        var size = (await admin.StatusAsync(giver.ClientUrl!, cancel))?.DbSize;
+        var size = (await admin.StatusAsync(source.ClientUrl!, cancel))?.DbSize;
         if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size) throw new IOException("not enough free disk space for a snapshot");
         var part = Path.Combine(settings.Folder.Snapshots, "part");
         try
         {
-            await FetchAsync(giver.ClientUrl!, part, cancel);
+            await FetchAsync(source.ClientUrl!, part, cancel);
             File.Move(part, file);
         }
         finally
@@ -53,21 +53,21 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             File.Delete(part);
         }
 
-        foreach (var old in SnapshotsIn(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1)) File.Delete(old);
+        foreach (var old in ListSnapshots(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1)) File.Delete(old);
         log.Information("Saved a store snapshot to {File:l}", file);
     }
 
     /// <summary>etcd's quota applies to the file size, which only defragmentation reduces. The NOSPACE alarm must also be cleared explicitly.</summary>
     public async Task DefragmentAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
     {
-        var voters = members.Where(m => m.Votes).ToList();
+        var voters = members.Where(m => m.IsVoter).ToList();
         var place = voters.FindIndex(m => m.ClientUrl == settings.ClientUrl);
         if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status) return;
 
-        var (own, options) = (admin.MaintenanceOf(settings.ClientUrl), EtcdAdmin.Within(Patience, cancel));
+        var (own, options) = (admin.GetMaintenanceClient(settings.ClientUrl), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
         var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
         var size = status.DbSize;
-        var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.Answers) && IsTurnOf(place, voters.Count, now);
+        var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.IsHealthy) && IsDefragmentationWindow(place, voters.Count, now);
         // etcd updates the in-use size only on writes, which the alarm blocks.
         if (size > quota / 2 && (alarmed || isDue))
         {
@@ -88,7 +88,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     {
         await using var file = StoreFolder.CreateFile(path);
         using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
-        using var call = admin.MaintenanceOf(url).Snapshot(new SnapshotRequest(), EtcdAdmin.Within(Patience, cancel));
+        using var call = admin.GetMaintenanceClient(url).Snapshot(new SnapshotRequest(), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
         var last = ReadOnlyMemory<byte>.Empty;
         await foreach (var part in call.ResponseStream.ReadAllAsync(cancel))
         {

@@ -10,18 +10,18 @@ namespace Dcron.Storage.Managed;
 /// <param name="OwnKey">Returns this node's key fingerprint, or an empty string if it has none.</param>
 public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
 {
-    public static Revocations Of(StorageOptions config) => config.Trust is { } trust
-        ? new(() => NodeKeys.Of(trust.Certificate), key => trust.Present.Cluster.WithKey(key)?.RevokedAt is not null)
+    public static Revocations From(StorageOptions config) => config.Trust is { } trust
+        ? new(() => NodeKeys.ExportPublicKey(trust.Certificate), key => trust.Current.Cluster.FindByKey(key)?.RevokedAt is not null)
         : new(() => "", _ => false);
 
     /// <summary>Why the store cannot lose the node yet. Null if it can, or if the local node runs no etcd member.</summary>
-    public static async Task<string?> ObjectionAsync(StorageOptions asked, string name, CancellationToken cancel)
+    public static async Task<string?> WhyNotRevocableAsync(StorageOptions asked, string name, CancellationToken cancel)
     {
         if (asked.Etcd?.Managed is not { } settings) return null;
         using var admin = new EtcdAdmin(settings);
-        return await admin.LookAsync(cancel) is { } members
-            ? MemberRules.AgainstRevoking(members, name)
-            : StoreReport.WithoutMajority(settings.Known.Last).Text;
+        return await admin.ListMembersAsync(cancel) is { } members
+            ? MemberRules.WhyNotRevocable(members, name)
+            : StoreReport.NoQuorum(settings.Known.Last).Text;
     }
 }
 
@@ -34,26 +34,26 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
     public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
 
     /// <summary>Null if there is no quorum.</summary>
-    public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
+    public async Task<IReadOnlyList<StoreMember>?> RefreshMembersAsync(CancellationToken cancel)
     {
-        if (await admin.LookAsync(cancel) is not { } members) return null;
-        string[] voters = [.. members.Where(m => m.Votes).Select(m => m.ClientUrl).OfType<string>()];
-        settings.Known.Keep(new Remembered(voters, members.Count, members.Min(m => m.Version)) { Votes = Own(members)?.Votes ?? settings.Known.Last.Votes });
+        if (await admin.ListMembersAsync(cancel) is not { } members) return null;
+        string[] voters = [.. members.Where(m => m.IsVoter).Select(m => m.ClientUrl).OfType<string>()];
+        settings.Known.Save(new SavedMembership(voters, members.Count, members.Min(m => m.Version)) { Votes = FindOwnMember(members)?.IsVoter ?? settings.Known.Last.Votes });
         return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
     }
 
-    /// <param name="enters">True if this node has no etcd data and must join.</param>
+    /// <param name="isJoining">True if this node has no etcd data and must join.</param>
     /// <returns>The step taken or the reason to wait. Null if there is nothing to do.</returns>
-    public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool enters, CancellationToken cancel)
+    public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool isJoining, CancellationToken cancel)
     {
         var (key, belongs) = (revocations.OwnKey(), !IsRevoked);
-        var relocation = belongs && settings.Folder.HasData ? MemberRules.Relocate(members, name, settings.PeerUrl) : null;
+        var relocation = belongs && settings.Folder.HasData ? MemberRules.NextRelocationStep(members, name, settings.PeerUrl) : null;
         IsRelocating |= relocation is not null;
-        var step = relocation ?? MemberRules.Tend(members) ?? (enters && belongs ? MemberRules.Enter(members, name, settings.PeerUrl) : null);
+        var step = relocation ?? MemberRules.NextMaintenanceStep(members) ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, name, settings.PeerUrl) : null);
         try
         {
-            if (belongs && Own(members) is { Answers: true } own) await KeepOwnAsync(own, key, cancel);
-            await TakeAsync(step, key, cancel);
+            if (belongs && FindOwnMember(members) is { IsHealthy: true } own) await UpdateOwnMemberAsync(own, key, cancel);
+            await ApplyStepAsync(step, key, cancel);
             return step;
         }
         catch (RpcException e) when (!cancel.IsCancellationRequested)
@@ -62,21 +62,21 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
         }
     }
 
-    public StoreMember? Own(IReadOnlyList<StoreMember> members) => members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
+    public StoreMember? FindOwnMember(IReadOnlyList<StoreMember> members) => members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
 
-    private async Task KeepOwnAsync(StoreMember own, string key, CancellationToken cancel)
+    private async Task UpdateOwnMemberAsync(StoreMember own, string key, CancellationToken cancel)
     {
-        var moved = own.Votes && own.PeerUrl != settings.PeerUrl;
-        if (moved || own.Key != key) await admin.NoteSelfAsync(name, key, cancel);
-        if (moved) await admin.MoveHereAsync(own, cancel);
+        var moved = own.IsVoter && own.PeerUrl != settings.PeerUrl;
+        if (moved || own.Key != key) await admin.RegisterSelfAsync(name, key, cancel);
+        if (moved) await admin.UpdatePeerUrlAsync(own, cancel);
     }
 
-    private async Task TakeAsync(MemberStep? step, string key, CancellationToken cancel)
+    private async Task ApplyStepAsync(MemberStep? step, string key, CancellationToken cancel)
     {
         switch (step)
         {
             case MemberStep.AddSelf:
-                await admin.NoteSelfAsync(name, key, cancel);
+                await admin.RegisterSelfAsync(name, key, cancel);
                 await admin.AddSelfAsync(cancel);
                 break;
             case MemberStep.Promote(var learner):

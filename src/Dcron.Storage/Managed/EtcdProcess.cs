@@ -12,14 +12,14 @@ namespace Dcron.Storage.Managed;
 /// <param name="authority">The CA's subject name. A process that was started with another CA cannot be adopted.</param>
 public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, string authority)
 {
-    private const int LongestLog = 8 * 1024 * 1024;
+    private const int MaxLogBytes = 8 * 1024 * 1024;
 
     // A stopping leader waits to transfer leadership, which hangs if all members stop together. Acknowledged writes are already on disk.
-    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan StopGracePeriod = TimeSpan.FromSeconds(3);
 
-    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
+    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.From(config);
     private SidecarProcess? running;
-    private long logBefore;
+    private long logStartOffset;
 
     public int? Pid => running is { IsAlive: true } ? running.Pid : null;
 
@@ -28,12 +28,12 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     /// <exception cref="StartException">A port is unavailable. The message names the setting to change.</exception>
     public static void CheckPorts(StorageOptions config)
     {
-        var (settings, address) = (ManagedEtcdSettings.Of(config), PortCheck.RemotingAddress(config.RemotingHost));
+        var (settings, address) = (ManagedEtcdSettings.From(config), PortCheck.ResolveRemotingAddress(config.RemotingHost));
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";
-            PortCheck.Try(new IPEndPoint(address, settings.ClientPort), "etcd client", ManagedEtcdKeys.ClientPortKey, hostKey);
-            PortCheck.Try(new IPEndPoint(address, settings.PeerPort), "etcd peer", ManagedEtcdKeys.PeerPortKey, hostKey);
+            PortCheck.EnsureBindable(new IPEndPoint(address, settings.ClientPort), "etcd client", ManagedEtcdKeys.ClientPortKey, hostKey);
+            PortCheck.EnsureBindable(new IPEndPoint(address, settings.PeerPort), "etcd peer", ManagedEtcdKeys.PeerPortKey, hostKey);
         }
         catch (StartException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
         {
@@ -43,34 +43,34 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     }
 
     /// <summary>Stops an etcd process that a crashed dcrond left running.</summary>
-    public static Task StopLeftAsync(StoreFolder folder) => SidecarProcess.Find(folder.Pid)?.StopAsync(Grace, TimeProvider.System) ?? Task.CompletedTask;
+    public static Task StopOrphanAsync(StoreFolder folder) => SidecarProcess.Find(folder.Pid)?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
     /// <summary>Adopts the etcd process of a crashed dcrond if its arguments are still current. Otherwise stops it.</summary>
     public async Task<bool> AdoptAsync()
     {
         running = SidecarProcess.Find(Folder.Pid);
-        if (running?.Mark == Mark(Arguments(Folder.Data)) && Folder.HasData) return true;
+        if (running?.Mark == LaunchFingerprint(Arguments(Folder.Data)) && Folder.HasData) return true;
         await StopAsync();
         return false;
     }
 
-    /// <param name="more">Bootstrap arguments, for when the data directory does not identify the cluster.</param>
-    public void Start(string data, params string[] more)
+    /// <param name="extraArguments">Bootstrap arguments, for when the data directory does not identify the cluster.</param>
+    public void Start(string data, params string[] extraArguments)
     {
         var arguments = Arguments(data);
-        var call = EtcdProgram.Call(program.File, [.. arguments, .. more]);
+        var call = EtcdProgram.CreateStartInfo(program.File, [.. arguments, .. extraArguments]);
         call.WorkingDirectory = Folder.Root;
-        logBefore = File.Exists(Folder.Log) ? new FileInfo(Folder.Log).Length : 0;
-        running = SidecarProcess.Start(call, Folder.Log, Folder.Pid, Mark(arguments));
+        logStartOffset = File.Exists(Folder.Log) ? new FileInfo(Folder.Log).Length : 0;
+        running = SidecarProcess.Start(call, Folder.Log, Folder.Pid, LaunchFingerprint(arguments));
     }
 
-    public Task StopAsync() => running?.StopAsync(Grace, TimeProvider.System) ?? Task.CompletedTask;
+    public Task StopAsync() => running?.StopAsync(StopGracePeriod, TimeProvider.System) ?? Task.CompletedTask;
 
     /// <summary>Extracts the reason for the exit from etcd's log.</summary>
-    public string LastWords()
+    public string ReadExitReason()
     {
         using var file = OpenLog();
-        file.Position = Math.Min(logBefore, file.Length);
+        file.Position = Math.Min(logStartOffset, file.Length);
         using var reader = new StreamReader(file);
         string[] signs = ["\"level\":\"fatal\"", "panic: ", "fatal error: ", "permanently removed", "flag provided but"];
         var line = reader.ReadToEnd().Split('\n').FirstOrDefault(l => signs.Any(s => l.Contains(s, StringComparison.Ordinal)));
@@ -90,18 +90,18 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     public void RotateLog()
     {
         using var file = OpenLog();
-        if (file.Length < LongestLog) return;
+        if (file.Length < MaxLogBytes) return;
         using (var before = StoreFolder.CreateFile(Folder.Log + ".1")) file.CopyTo(before);
-        file.SetLength(logBefore = 0);
+        file.SetLength(logStartOffset = 0);
     }
 
     private FileStream OpenLog() => new(Folder.Log, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.ReadWrite);
 
-    private string Mark(string[] arguments) => string.Join(' ', [authority, program.File, .. arguments]);
+    private string LaunchFingerprint(string[] arguments) => string.Join(' ', [authority, program.File, .. arguments]);
 
     private string[] Arguments(string data)
     {
-        var bound = PortCheck.RemotingAddress(config.RemotingHost).ToString();
+        var bound = PortCheck.ResolveRemotingAddress(config.RemotingHost).ToString();
         return
         [
             $"--name={config.Name}", $"--data-dir={data}",

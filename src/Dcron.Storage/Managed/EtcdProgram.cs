@@ -8,11 +8,11 @@ namespace Dcron.Storage.Managed;
 /// <summary>The etcd that is installed on this machine.</summary>
 public sealed partial record EtcdProgram(string File, Version Version)
 {
-    private const string Install = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
+    private const string InstallHint = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
         + $"'dnf install etcd'; macOS: 'brew install etcd'; otherwise https://etcd.io), or set its path in {ManagedEtcdKeys.ProgramKey}.";
 
     // The first version that supports learners.
-    private static readonly Version Oldest = new(3, 4);
+    private static readonly Version MinimumVersion = new(3, 4);
 
     // Earlier releases of 3.5 can keep removed members in their database, which come back under 3.6.
     private static readonly Version SafeBefore36 = new(3, 5, 26);
@@ -20,32 +20,32 @@ public sealed partial record EtcdProgram(string File, Version Version)
     /// <exception cref="StartException">No suitable etcd was found.</exception>
     public static async Task<EtcdProgram> FindAsync(string name)
     {
-        var file = Locate(name) ?? throw Unfit($"This node uses etcd as its store, but the executable '{name}' was not found. {Install}");
+        var file = Locate(name) ?? throw ConfigurationError($"This node uses etcd as its store, but the executable '{name}' was not found. {InstallHint}");
         var (_, said) = await RunAsync(file, ["--version"]);
-        if (VersionLine().Match(said) is not { Success: true } line) throw Unfit($"{file} does not appear to be etcd: --version printed '{said}'. {Install}");
+        if (VersionLine().Match(said) is not { Success: true } line) throw ConfigurationError($"{file} does not appear to be etcd: --version printed '{said}'. {InstallHint}");
         var version = Version.Parse(line.Groups["version"].Value);
-        return version >= Oldest
+        return version >= MinimumVersion
             ? new EtcdProgram(file, version)
-            : throw Unfit($"{file} is etcd {version.ToString(2)}; Dcron needs {Oldest} or later. {Install}");
+            : throw ConfigurationError($"{file} is etcd {version.ToString(2)}; Dcron needs {MinimumVersion} or later. {InstallHint}");
     }
 
     /// <summary>The version that a member reports, without a pre-release suffix.</summary>
-    public static Version? VersionOf(string text) => Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
+    public static Version? ParseVersion(string text) => Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
 
     /// <summary>Removes etcd, Dcron, systemd and proxy variables from the environment. Members connect to each other directly.</summary>
-    public static ProcessStartInfo Call(string file, IEnumerable<string> arguments)
+    public static ProcessStartInfo CreateStartInfo(string file, IEnumerable<string> arguments)
     {
         var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
-        foreach (var name in call.Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && NotForEtcd().IsMatch(n)).ToList()) call.Environment.Remove(name);
+        foreach (var name in call.Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && ExcludedVariable().IsMatch(n)).ToList()) call.Environment.Remove(name);
         return call;
     }
 
     /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
     /// <exception cref="StartException">The versions are incompatible.</exception>
-    public void CheckFits(Version? store)
+    public void EnsureCompatible(Version? store)
     {
         if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1)) return;
-        throw Unfit($"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
+        throw ConfigurationError($"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
             + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}.");
     }
 
@@ -63,7 +63,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
         // From etcd 3.6, only etcdutl can restore.
         string[] names = ["etcdutl", "etcdctl"];
         var tool = names.Select(n => Path.Combine(Path.GetDirectoryName(File)!, n)).Concat(names).Select(Locate).FirstOrDefault(f => f is not null)
-            ?? throw Unfit("This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client').");
+            ?? throw ConfigurationError("This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client').");
         var (succeeded, said) = await RunAsync(tool, ["snapshot", "restore", snapshot, .. arguments]);
         if (!succeeded) throw new StartException(NodeExitCode.Store, $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot.");
     }
@@ -79,7 +79,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
 
     private static async Task<(bool Succeeded, string Said)> RunAsync(string file, string[] arguments)
     {
-        var call = Call(file, arguments);
+        var call = CreateStartInfo(file, arguments);
         call.RedirectStandardInput = call.RedirectStandardOutput = call.RedirectStandardError = true;
         try
         {
@@ -91,15 +91,15 @@ public sealed partial record EtcdProgram(string File, Version Version)
         }
         catch (Win32Exception e)
         {
-            throw Unfit($"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {Install}");
+            throw ConfigurationError($"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {InstallHint}");
         }
     }
 
-    private static StartException Unfit(string message) => new(NodeExitCode.Configuration, message);
+    private static StartException ConfigurationError(string message) => new(NodeExitCode.Configuration, message);
 
     [GeneratedRegex(@"etcd Version: (?<version>\d{1,4}\.\d{1,4}(?:\.\d{1,4})?)", RegexOptions.NonBacktracking)]
     private static partial Regex VersionLine();
 
     [GeneratedRegex("^ETCD|^DCRON_|^NOTIFY_SOCKET$|_PROXY$", RegexOptions.NonBacktracking | RegexOptions.IgnoreCase)]
-    private static partial Regex NotForEtcd();
+    private static partial Regex ExcludedVariable();
 }

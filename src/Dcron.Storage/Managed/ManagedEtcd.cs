@@ -10,45 +10,45 @@ namespace Dcron.Storage.Managed;
 /// <summary>Supervises this node's etcd member. It starts before the actor system and outlives it, including rejoins. The node needs only a quorum, so it uses the other members while its own is joining or broken.</summary>
 public sealed class ManagedEtcd : IAsyncDisposable
 {
-    private static readonly TimeSpan Pace = TimeSpan.FromSeconds(1);
-    private static readonly TimeSpan Haste = TimeSpan.FromMilliseconds(250);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan UpkeepEvery = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FastPollInterval = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan MaxRestartDelay = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaintenanceInterval = TimeSpan.FromMinutes(1);
 
     // Long enough to ignore elections, and the five seconds of full connectivity that etcd requires before it adds a member.
-    private static readonly TimeSpan Usual = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan WarningDelay = TimeSpan.FromSeconds(8);
 
     private readonly StorageOptions config;
     private readonly ManagedEtcdSettings settings;
     private readonly IDisposable folderLock;
     private readonly EtcdProcess process;
     private readonly EtcdAdmin admin;
-    private readonly EtcdMemberReconciler keeper;
-    private readonly EtcdMaintenance upkeep;
+    private readonly EtcdMemberReconciler reconciler;
+    private readonly EtcdMaintenance maintenance;
     private readonly ILogger log;
     private readonly TimeProvider clock;
     private readonly CancellationTokenSource stopping = new();
     private readonly Task loops;
 
     private volatile IReadOnlyList<StoreMember>? members;
-    private volatile string[]? firstStart;
+    private volatile string[]? joinArguments;
     private volatile bool discardsData;
-    private volatile string? processTrouble, upkeepTrouble;
-    private long started, unhindered;
-    private TimeSpan pause;
-    private bool ran;
-    private DateTimeOffset upkept;
+    private volatile string? processError, maintenanceError;
+    private long startedAt, lastUnblockedAt;
+    private TimeSpan restartDelay;
+    private bool wasRunning;
+    private DateTimeOffset lastMaintenanceAt;
 
     private ManagedEtcd(StorageOptions config, IDisposable folderLock, EtcdProcess process, Revocations revocations, ILogger log, TimeProvider clock)
     {
         (this.config, this.folderLock, this.process, this.log, this.clock) = (config, folderLock, process, log, clock);
-        settings = ManagedEtcdSettings.Of(config);
+        settings = ManagedEtcdSettings.From(config);
         admin = new EtcdAdmin(settings);
-        keeper = new EtcdMemberReconciler(config.Name, settings, admin, revocations, log);
-        upkeep = new EtcdMaintenance(settings, config.Etcd!.Settings.Quota, admin, log);
-        started = unhindered = clock.GetTimestamp();
-        ran = process.Pid is not null;
-        loops = Task.WhenAll(RepeatAsync(SuperviseProcessAsync), RepeatAsync(WatchMembersAsync), RepeatAsync(KeepUpAsync));
+        reconciler = new EtcdMemberReconciler(config.Name, settings, admin, revocations, log);
+        maintenance = new EtcdMaintenance(settings, config.Etcd!.Settings.Quota, admin, log);
+        startedAt = lastUnblockedAt = clock.GetTimestamp();
+        wasRunning = process.Pid is not null;
+        loops = Task.WhenAll(RepeatAsync(SuperviseProcessAsync), RepeatAsync(WatchMembersAsync), RepeatAsync(RunMaintenanceAsync));
     }
 
     /// <summary>Returns null if this node runs no etcd.</summary>
@@ -78,7 +78,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
     }
 
     /// <summary>Runs the work once the store is available, with no timeout. A node that gave up would stop its member, so after a power outage a quorum might never form.</summary>
-    public async Task<T> WhenItServesAsync<T>(Func<Task<T>> work, CancellationToken cancel)
+    public async Task<T> RunWhenAvailableAsync<T>(Func<Task<T>> work, CancellationToken cancel)
     {
         while (true)
         {
@@ -86,12 +86,12 @@ public sealed class ManagedEtcd : IAsyncDisposable
             {
                 if (members is not null) return await work();
             }
-            catch (StartException e) when (IsPassing(e))
+            catch (StartException e) when (IsTransient(e))
             {
                 log.Warning("Waiting for the store: {Reason:l}", e.Message);
             }
 
-            await Task.Delay(Haste, clock, cancel);
+            await Task.Delay(FastPollInterval, clock, cancel);
         }
     }
 
@@ -106,14 +106,14 @@ public sealed class ManagedEtcd : IAsyncDisposable
         stopping.Dispose();
     }
 
-    private static bool IsPassing(Exception? e) =>
-        e is not null && (e is EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } || IsPassing(e.InnerException));
+    private static bool IsTransient(Exception? e) =>
+        e is not null && (e is EtcdException { Fault: EtcdFault.Unavailable or EtcdFault.TimedOut } || IsTransient(e.InnerException));
 
     private static void CheckData(ManagedEtcdSettings settings, EtcdProgram program)
     {
         var known = settings.Known.Last;
         if (settings.Folder.HasData) return;
-        program.CheckFits(known.Version);
+        program.EnsureCompatible(known.Version);
         if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl)) return;
         throw new StartException(
             NodeExitCode.Store,
@@ -124,20 +124,20 @@ public sealed class ManagedEtcd : IAsyncDisposable
     /// <param name="round">Returns the delay until the next round.</param>
     private async Task RepeatAsync(Func<Task<TimeSpan>> round)
     {
-        string? told = null;
+        string? lastLoggedError = null;
         while (!stopping.IsCancellationRequested)
         {
-            var wait = Pace;
+            var wait = PollInterval;
             try
             {
                 wait = await round();
-                told = null;
+                lastLoggedError = null;
             }
             catch (Exception e)
             {
-                if (!stopping.IsCancellationRequested && e.Message != told)
+                if (!stopping.IsCancellationRequested && e.Message != lastLoggedError)
                     log.Error(e, "Supervising etcd failed; retrying: {Reason:l}", e.Message);
-                told = e.Message;
+                lastLoggedError = e.Message;
             }
 
             await Task.Delay(wait, clock, stopping.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -149,95 +149,95 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (!discardsData) return WatchProcess();
         await process.StopAsync();
         settings.Folder.DiscardData();
-        (ran, firstStart, processTrouble, discardsData) = (false, null, null, false);
-        return Haste;
+        (wasRunning, joinArguments, processError, discardsData) = (false, null, null, false);
+        return FastPollInterval;
     }
 
     private TimeSpan WatchProcess()
     {
-        if (process.Pid is not null) return Haste;
-        if (ran)
+        if (process.Pid is not null) return FastPollInterval;
+        if (wasRunning)
         {
-            ran = false;
-            firstStart = null;
-            var again = clock.GetElapsedTime(started) < LongestPause && pause > TimeSpan.Zero;
-            pause = again ? TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, LongestPause.Ticks)) : Haste;
-            var why = process.LastWords();
-            log.Warning("etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}", why, pause.TotalSeconds, settings.Folder.Log);
-            if (again) processTrouble = $"etcd on {config.Name} keeps crashing ({why}).";
-            return pause;
+            wasRunning = false;
+            joinArguments = null;
+            var again = clock.GetElapsedTime(startedAt) < MaxRestartDelay && restartDelay > TimeSpan.Zero;
+            restartDelay = again ? TimeSpan.FromTicks(Math.Min(restartDelay.Ticks * 2, MaxRestartDelay.Ticks)) : FastPollInterval;
+            var why = process.ReadExitReason();
+            log.Warning("etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}", why, restartDelay.TotalSeconds, settings.Folder.Log);
+            if (again) processError = $"etcd on {config.Name} keeps crashing ({why}).";
+            return restartDelay;
         }
 
         var how = settings.Folder.HasData ? ["--initial-cluster-state=existing"]
             : settings.Known.Last.Founds ? [$"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}"]
-            : firstStart;
-        if (how is null) return Haste;
+            : joinArguments;
+        if (how is null) return FastPollInterval;
         process.Start(settings.Folder.Data, how);
-        (ran, started) = (true, clock.GetTimestamp());
+        (wasRunning, startedAt) = (true, clock.GetTimestamp());
         log.Information("Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})", process.Pid, settings.ClientUrl, settings.PeerUrl);
-        return Haste;
+        return FastPollInterval;
     }
 
     private async Task<TimeSpan> WatchMembersAsync()
     {
         // Evaluate before polling, so that a member that starts meanwhile is not mistaken for one that lost its data.
-        var enters = firstStart is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
-        if ((members = await keeper.LookAsync(stopping.Token)) is not { } seen)
+        var enters = joinArguments is null && process.Pid is null && !settings.Folder.HasData && !settings.Known.Last.Founds;
+        if ((members = await reconciler.RefreshMembersAsync(stopping.Token)) is not { } seen)
         {
-            if (clock.GetElapsedTime(unhindered) < Usual) return Haste;
-            Tell(StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).And(processTrouble));
-            return Pace;
+            if (clock.GetElapsedTime(lastUnblockedAt) < WarningDelay) return FastPollInterval;
+            PublishReport(StoreReport.NoQuorum(settings.Known.Last).WithWarning(admin.CertificateError).WithWarning(processError));
+            return PollInterval;
         }
 
-        if (keeper.IsRelocating && seen.All(m => m.Name != config.Name)) (keeper.IsRelocating, discardsData) = (false, true);
-        var step = await keeper.StepAsync(seen, enters, stopping.Token);
+        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name)) (reconciler.IsRelocating, discardsData) = (false, true);
+        var step = await reconciler.StepAsync(seen, enters, stopping.Token);
         if (step is MemberStep.Start)
-            firstStart = ["--initial-cluster-state=existing", $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}"];
-        if (step is not MemberStep.Wait) unhindered = clock.GetTimestamp();
-        if (keeper.Own(seen) is { Answers: true }) processTrouble = null;
+            joinArguments = ["--initial-cluster-state=existing", $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}"];
+        if (step is not MemberStep.Wait) lastUnblockedAt = clock.GetTimestamp();
+        if (reconciler.FindOwnMember(seen) is { IsHealthy: true }) processError = null;
 
-        var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(unhindered) > Usual ? $"A store membership change is blocked: {wait.Why}." : null;
+        var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(lastUnblockedAt) > WarningDelay ? $"A store membership change is blocked: {wait.Why}." : null;
         // Suggest deleting the data only here, where the other members have quorum and therefore all the data.
-        var broken = processTrouble is { } trouble && settings.Folder.HasData && keeper.Own(seen) is not { IsRevoked: true }
-            ? StoreReport.CrashAdvice(trouble, upkeep.DiskTrouble(), settings.Folder)
-            : processTrouble;
-        Tell(StoreReport.Of(seen).And(upkeepTrouble).And(hindrance).And(broken));
-        return step is null ? 2 * Pace : step is MemberStep.Wait ? Pace : Haste;
+        var broken = processError is { } trouble && settings.Folder.HasData && reconciler.FindOwnMember(seen) is not { IsRevoked: true }
+            ? StoreReport.CrashAdvice(trouble, maintenance.GetDiskWarning(), settings.Folder)
+            : processError;
+        PublishReport(StoreReport.FromMembers(seen).WithWarning(maintenanceError).WithWarning(hindrance).WithWarning(broken));
+        return step is null ? 2 * PollInterval : step is MemberStep.Wait ? PollInterval : FastPollInterval;
     }
 
-    private async Task<TimeSpan> KeepUpAsync()
+    private async Task<TimeSpan> RunMaintenanceAsync()
     {
         var now = clock.GetUtcNow();
-        if ((now - upkept).Duration() < UpkeepEvery) return Pace;
-        upkept = now;
+        if ((now - lastMaintenanceAt).Duration() < MaintenanceInterval) return PollInterval;
+        lastMaintenanceAt = now;
         try
         {
             StoreCertificates.Renew(settings.Folder, settings.Host, now);
             process.RotateLog();
-            if (members is not { } seen) return Pace;
-            await upkeep.DefragmentAsync(seen, now, stopping.Token);
-            await upkeep.SnapshotAsync(seen, now, stopping.Token);
-            upkeepTrouble = upkeep.DiskTrouble();
+            if (members is not { } seen) return PollInterval;
+            await maintenance.DefragmentAsync(seen, now, stopping.Token);
+            await maintenance.SnapshotAsync(seen, now, stopping.Token);
+            maintenanceError = maintenance.GetDiskWarning();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or RpcException)
         {
-            upkeepTrouble =
+            maintenanceError =
                 $"Maintenance of {settings.Folder.Root} failed and is retried every minute: {(e as RpcException)?.Status.Detail ?? e.Message.TrimEnd('.')}.";
         }
 
-        return Pace;
+        return PollInterval;
     }
 
     // A revoked node stops immediately. It must leave first, because the others may have no quorum to remove it afterwards.
     private async Task LeaveIfRevokedAsync()
     {
-        using var patience = new CancellationTokenSource(2 * Usual, clock);
+        using var timeout = new CancellationTokenSource(2 * WarningDelay, clock);
         try
         {
-            while (keeper.IsRevoked && process.Pid is not null)
+            while (reconciler.IsRevoked && process.Pid is not null)
             {
-                if (await keeper.LookAsync(patience.Token) is { } seen && await keeper.StepAsync(seen, enters: false, patience.Token) is null) return;
-                await Task.Delay(Haste, clock, patience.Token);
+                if (await reconciler.RefreshMembersAsync(timeout.Token) is { } seen && await reconciler.StepAsync(seen, isJoining: false, timeout.Token) is null) return;
+                await Task.Delay(FastPollInterval, clock, timeout.Token);
             }
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or IOException)
@@ -246,9 +246,9 @@ public sealed class ManagedEtcd : IAsyncDisposable
         }
     }
 
-    private void Tell(StoreReport report)
+    private void PublishReport(StoreReport report)
     {
-        if (report != settings.Known.Report) log.Write(report.Warns ? LogEventLevel.Warning : LogEventLevel.Information, "{Report:l}", report.Text);
+        if (report != settings.Known.Report) log.Write(report.IsWarning ? LogEventLevel.Warning : LogEventLevel.Information, "{Report:l}", report.Text);
         settings.Known.Report = report;
     }
 }

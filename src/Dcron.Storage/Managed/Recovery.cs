@@ -8,21 +8,21 @@ namespace Dcron.Storage.Managed;
 /// <summary>Makes a stopped node the store's only member after a permanent loss of quorum. It works on a copy and keeps the original data.</summary>
 public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvider clock)
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
-    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan StartupTimeout = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ConnectTimeout = TimeSpan.FromSeconds(10);
 
-    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
+    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.From(config);
 
     public RestoreOptions Options { get; init; } = new();
 
     private StoreFolder Folder => settings.Folder;
 
-    private string Work => Folder.Data + ".new";
+    private string WorkDirectory => Folder.Data + ".new";
 
     /// <param name="snapshot">Null to recover from the member's own data.</param>
-    /// <param name="agrees">Asks for confirmation before anything is changed.</param>
+    /// <param name="confirm">Asks for confirmation before anything is changed.</param>
     /// <exception cref="StartException">The recovery failed, and nothing was changed.</exception>
-    public async Task RunAsync(string? snapshot, Func<string, bool> agrees, CancellationToken cancel)
+    public async Task RunAsync(string? snapshot, Func<string, bool> confirm, CancellationToken cancel)
     {
         if (snapshot is not null && !File.Exists(snapshot)) throw Missing(snapshot);
         if (snapshot is not null) CreateMissingFiles();
@@ -31,34 +31,34 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         var process = new EtcdProcess(config, program, StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow()));
         var source = snapshot ?? Folder.Database;
         if (!File.Exists(source)) throw Missing(source);
-        await RefuseIfItServesAsync(cancel);
+        await EnsureQuorumIsLostAsync(cancel);
         var question = $"""
             {config.Name} will become the only member of the store, using {snapshot ?? "its data as of its last contact with the other members"}.
             Later writes will be lost, and tokens revoked since then will be valid again.
             {Options.Description}
             All other scheduler nodes must be stopped or permanently gone. If they are only unreachable from this node, every job will run twice.
             """;
-        if (!agrees(question)) throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, answer 'yes' or add --yes.");
+        if (!confirm(question)) throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, answer 'yes' or add --yes.");
 
-        await EtcdProcess.StopLeftAsync(Folder);
+        await EtcdProcess.StopOrphanAsync(Folder);
         EtcdProcess.CheckPorts(config);
         // etcd cannot make a learner the only member, but a learner's database can be restored like a snapshot.
         var restores = snapshot is not null || !settings.Known.Last.Votes;
         try
         {
-            DeleteWork();
+            DeleteWorkDirectory();
             if (restores) await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
             else CopyData();
-            await TryAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
+            await VerifyStartupAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
             // A restore creates a new etcd cluster. A new CA stops a returning former member from writing to both clusters.
             if (restores) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
             // Record the restore first, so that a crash cannot leave the older data in place without the notice.
             Options.Record(config, clock.GetUtcNow());
-            Switch(program);
+            ActivateRecoveredData(program);
         }
         finally
         {
-            DeleteWork();
+            DeleteWorkDirectory();
         }
     }
 
@@ -70,13 +70,13 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     {
         StoreFolder.Create(Folder.Root);
         if (!File.Exists(Folder.Authority)) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-        if (!File.Exists(Folder.Members)) settings.Known.Keep(new Remembered([settings.ClientUrl], 1, null));
+        if (!File.Exists(Folder.Members)) settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, null));
     }
 
-    private async Task RefuseIfItServesAsync(CancellationToken cancel)
+    private async Task EnsureQuorumIsLostAsync(CancellationToken cancel)
     {
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
-        var serves = await admin.LookAsync(cancel) is { } members ? members.Any(m => m.Name != config.Name) : await MostListenAsync(cancel);
+        var serves = await admin.ListMembersAsync(cancel) is { } members ? members.Any(m => m.Name != config.Name) : await IsMajorityListeningAsync(cancel);
         if (!serves) return;
         throw new StartException(
             NodeExitCode.Store,
@@ -85,7 +85,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     }
 
     // A slow store, or one in an election, also fails the poll. A recovery would then remove its healthy members permanently.
-    private async Task<bool> MostListenAsync(CancellationToken cancel)
+    private async Task<bool> IsMajorityListeningAsync(CancellationToken cancel)
     {
         var voters = settings.Known.Voters;
         var listening = await Task.WhenAll(voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync));
@@ -96,7 +96,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             using var client = new TcpClient();
             try
             {
-                await client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask().WaitAsync(ConnectWithin, clock, cancel);
+                await client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask().WaitAsync(ConnectTimeout, clock, cancel);
                 return true;
             }
             catch (Exception e) when (e is SocketException or TimeoutException)
@@ -108,16 +108,16 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
 
     private string[] RestoreArguments(bool hasHash) =>
     [
-        $"--data-dir={Work}", $"--name={config.Name}", $"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}",
+        $"--data-dir={WorkDirectory}", $"--name={config.Name}", $"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}",
         $"--initial-advertise-peer-urls={settings.PeerUrl}", $"--skip-hash-check={!hasHash}",
     ];
 
     private void CopyData()
     {
-        StoreFolder.Create(Work);
+        StoreFolder.Create(WorkDirectory);
         foreach (var file in Directory.GetFiles(Folder.Data, "*", SearchOption.AllDirectories))
         {
-            var copy = Path.Combine(Work, Path.GetRelativePath(Folder.Data, file));
+            var copy = Path.Combine(WorkDirectory, Path.GetRelativePath(Folder.Data, file));
             StoreFolder.Create(Path.GetDirectoryName(copy)!);
             File.Copy(file, copy);
             using var written = File.OpenWrite(copy);
@@ -125,20 +125,20 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         }
     }
 
-    private async Task TryAsync(EtcdProcess process, string[] how, CancellationToken cancel)
+    private async Task VerifyStartupAsync(EtcdProcess process, string[] extraArguments, CancellationToken cancel)
     {
-        process.Start(Work, how);
+        process.Start(WorkDirectory, extraArguments);
         try
         {
             using var admin = new EtcdAdmin(settings);
             var began = clock.GetTimestamp();
-            while (!await IsAloneAsync(admin, cancel))
+            while (!await TryBecomeOnlyMemberAsync(admin, cancel))
             {
-                if (process.Pid is null || clock.GetElapsedTime(began) > Patience)
+                if (process.Pid is null || clock.GetElapsedTime(began) > StartupTimeout)
                 {
                     throw new StartException(
                         NodeExitCode.Store,
-                        $"etcd failed to start with this data ({process.LastWords()}). Nothing was changed. Try another node, or use --snapshot.");
+                        $"etcd failed to start with this data ({process.ReadExitReason()}). Nothing was changed. Try another node, or use --snapshot.");
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);
@@ -150,15 +150,15 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         }
     }
 
-    private async Task<bool> IsAloneAsync(EtcdAdmin admin, CancellationToken cancel)
+    private async Task<bool> TryBecomeOnlyMemberAsync(EtcdAdmin admin, CancellationToken cancel)
     {
-        if (await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own || await admin.LookAsync(cancel) is not { } members) return false;
-        if (members.Any(m => m.Votes && m.Id != own.Header.MemberId)) return false;
+        if (await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own || await admin.ListMembersAsync(cancel) is not { } members) return false;
+        if (members.Any(m => m.IsVoter && m.Id != own.Header.MemberId)) return false;
         try
         {
             // --force-new-cluster removes the other voters, but not a long-standing learner.
-            foreach (var learner in members.Where(m => !m.Votes)) await admin.RemoveAsync(learner, cancel);
-            return members is [{ Answers: true }];
+            foreach (var learner in members.Where(m => !m.IsVoter)) await admin.RemoveAsync(learner, cancel);
+            return members is [{ IsHealthy: true }];
         }
         catch (RpcException)
         {
@@ -166,7 +166,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         }
     }
 
-    private void Switch(EtcdProgram program)
+    private void ActivateRecoveredData(EtcdProgram program)
     {
         if (Directory.Exists(Folder.Data))
         {
@@ -175,8 +175,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             output.WriteLine($"This member's previous data was moved to {before}. Delete it once you have verified the recovery.");
         }
 
-        Directory.Move(Work, Folder.Data);
-        settings.Known.Keep(new Remembered([settings.ClientUrl], 1, program.Version) { Votes = true });
+        Directory.Move(WorkDirectory, Folder.Data);
+        settings.Known.Save(new SavedMembership([settings.ClientUrl], 1, program.Version) { Votes = true });
         output.WriteLine($"""
             {config.Name} is now the store's only member. Next steps:
               1. Start dcrond on this node and review 'dcron token list'.
@@ -186,8 +186,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
             """);
     }
 
-    private void DeleteWork()
+    private void DeleteWorkDirectory()
     {
-        if (Directory.Exists(Work)) Directory.Delete(Work, recursive: true);
+        if (Directory.Exists(WorkDirectory)) Directory.Delete(WorkDirectory, recursive: true);
     }
 }

@@ -9,41 +9,41 @@ namespace Dcron.Storage.Managed;
 public static class StoreSetup
 {
     /// <summary>Creates the grant for a cluster's first node.</summary>
-    public static string Found() => JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
+    public static string CreateInitialGrant() => JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
 
     /// <summary>Creates the secret grant for a joining scheduler node. Null if the cluster does not manage its own etcd.</summary>
-    public static string? GrantOf(StorageOptions own) => own.Etcd?.Managed is { } settings
+    public static string? CreateJoinGrant(StorageOptions own) => own.Etcd?.Managed is { } settings
         ? JsonSerializer.Serialize(new Grant(File.ReadAllText(settings.Folder.Authority), settings.Known.Last with { Founds = false, Votes = false }))
         : null;
 
     /// <exception cref="StartException">This machine cannot run the member.</exception>
-    public static Task CheckAsync(StorageOptions toBe, string grant) => CheckAsync(toBe, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
+    public static Task CheckAsync(StorageOptions options, string grant) => CheckAsync(options, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
 
     /// <summary>Runs the checks without a grant, before the invitation is used up.</summary>
     /// <param name="store">The etcd version of the store to join, or null if unknown.</param>
-    public static async Task CheckAsync(StorageOptions toBe, bool joins, Version? store)
+    public static async Task CheckAsync(StorageOptions options, bool joins, Version? store)
     {
-        var settings = ManagedEtcdSettings.Of(toBe);
-        (await EtcdProgram.FindAsync(settings.Program)).CheckFits(store);
+        var settings = ManagedEtcdSettings.From(options);
+        (await EtcdProgram.FindAsync(settings.Program)).EnsureCompatible(store);
         if (settings.Folder.HasData && joins)
             throw new StartException(NodeExitCode.Store,
                 $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again.");
-        EtcdProcess.CheckPorts(toBe);
+        EtcdProcess.CheckPorts(options);
     }
 
     /// <returns>A message for the operator.</returns>
-    public static string Write(StorageOptions toBe, string grant)
+    public static string Write(StorageOptions options, string grant)
     {
-        var (settings, (authority, store)) = (ManagedEtcdSettings.Of(toBe), Read(grant));
+        var (settings, (authority, store)) = (ManagedEtcdSettings.From(options), Read(grant));
         if (settings.Folder.HasData) return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         StoreFolder.Create(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);
-        settings.Known.Keep(store ?? new Remembered([settings.ClientUrl], 1, null) { Founds = true });
+        settings.Known.Save(store ?? new SavedMembership([settings.ClientUrl], 1, null) { Founds = true });
         string?[] lines =
         [
             $"dcrond runs an etcd member on this node. Other scheduler nodes must be able to reach ports {settings.ClientPort} and {settings.PeerPort}.",
             store?.Members >= 2 ? null : "The store cannot tolerate a failure yet: that requires three running scheduler nodes.",
-            new SqliteFolder(toBe.DataDir).LeftBehind,
+            new SqliteFolder(options.DataDir).UnmigratedJournalWarning,
         ];
         return string.Join('\n', lines.OfType<string>());
     }
@@ -51,5 +51,5 @@ public static class StoreSetup
     private static Grant Read(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
 
     /// <param name="Store">Null if the store does not exist yet.</param>
-    private sealed record Grant(string Authority, Remembered? Store);
+    private sealed record Grant(string Authority, SavedMembership? Store);
 }

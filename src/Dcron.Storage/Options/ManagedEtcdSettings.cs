@@ -16,13 +16,13 @@ public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, str
     public static string Url(string host, int port) => host.Contains(':') ? $"https://[{host}]:{port}" : $"https://{host}:{port}";
 
     /// <exception cref="StartException">The node runs no etcd.</exception>
-    public static ManagedEtcdSettings Of(StorageOptions config) => config.Etcd?.Managed ?? throw new StartException(
+    public static ManagedEtcdSettings From(StorageOptions config) => config.Etcd?.Managed ?? throw new StartException(
         NodeExitCode.Configuration,
         $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir.");
 
     /// <summary>Configures a client to always use the current voters and the current certificate.</summary>
-    public EtcdSettings Lead(EtcdSettings client) => client with
+    public EtcdSettings ConfigureClient(EtcdSettings client) => client with
     {
-        Client = new() { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.OfClient(Folder) },
+        Client = new() { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.CreateClientOptions(Folder) },
     };
 }

@@ -12,7 +12,7 @@ public sealed record StorageOptions(string Name, string DataDir, string Remoting
     public required bool IsScheduler { get; init; }
 
     /// <summary>The store holds the membership table.</summary>
-    public required bool KeepsList { get; init; }
+    public required bool HasMembershipTable { get; init; }
 
     /// <summary>Null if the journal and snapshots are in etcd.</summary>
     public required SqlStore? Journal { get; init; }

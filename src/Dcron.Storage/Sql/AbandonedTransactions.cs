@@ -18,17 +18,17 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         SELECT coalesce(host(client_addr), 'its own machine') FROM abandoned WHERE pg_terminate_backend(pid)
         """;
 
-    private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly CancellationTokenSource stop = new();
     private readonly Task watching;
 
-    /// <param name="silentFor">Defaults to five seconds, which is less than failure detection takes.</param>
-    public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? silentFor = null)
+    /// <param name="idleTimeout">Defaults to five seconds, which is less than failure detection takes.</param>
+    public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? idleTimeout = null)
     {
         SqlStore?[] stores = config.IsScheduler ? [config.Journal, config.History] : [];
         var databases = stores.Where(store => store is { IsPostgreSql: true }).Select(store => store!.ConnectionString).Distinct();
-        watching = Task.WhenAll(databases.Select(database => WatchAsync(database, silentFor ?? TimeSpan.FromSeconds(5), log)));
+        watching = Task.WhenAll(databases.Select(database => WatchAsync(database, idleTimeout ?? TimeSpan.FromSeconds(5), log)));
     }
 
     public async ValueTask DisposeAsync()
@@ -38,20 +38,20 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         stop.Dispose();
     }
 
-    private async Task WatchAsync(string connectionString, TimeSpan silentFor, ILogger log)
+    private async Task WatchAsync(string connectionString, TimeSpan idleTimeout, ILogger log)
     {
         // Use a separate pool, because all connections of a shared pool may be waiting for the lock.
         await using var database = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connectionString)
         {
             MinPoolSize = 0, MaxPoolSize = 1, Timeout = 2, CommandTimeout = 2, CancellationTimeout = -1,
         });
-        using var timer = new PeriodicTimer(Apart, TimeProvider.System);
+        using var timer = new PeriodicTimer(CheckInterval, TimeProvider.System);
         var hasComplained = false;
         while (await timer.WaitForNextTickAsync(stop.Token))
         {
             try
             {
-                await EndAsync(database, silentFor, log);
+                await TerminateSessionsAsync(database, idleTimeout, log);
             }
             catch (Exception e) when (e is DbException or TimeoutException or IOException or System.Net.Sockets.SocketException)
             {
@@ -63,11 +63,11 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         }
     }
 
-    private async Task EndAsync(NpgsqlDataSource database, TimeSpan silentFor, ILogger log)
+    private async Task TerminateSessionsAsync(NpgsqlDataSource database, TimeSpan idleTimeout, ILogger log)
     {
         await using var command = database.CreateCommand(Statement);
         command.Parameters.Add(new NpgsqlParameter { Value = PostgreSqlStart.ApplicationName });
-        command.Parameters.Add(new NpgsqlParameter { Value = silentFor });
+        command.Parameters.Add(new NpgsqlParameter { Value = idleTimeout });
         await using var ended = await command.ExecuteReaderAsync(stop.Token);
         while (await ended.ReadAsync(stop.Token))
             log.Warning("Rolled back a PostgreSQL transaction that the node at {Address:l} left open; it was blocking other nodes.", ended.GetString(0));

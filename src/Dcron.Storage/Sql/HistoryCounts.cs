@@ -8,7 +8,7 @@ namespace Dcron.Storage.Sql;
 internal sealed class HistoryCounts
 {
     // Two lists in the same order: executions, and the values that Attempt.Parse reads.
-    private const string Seconds =
+    private const string AttemptsPerSecondSql =
         """
         SELECT due, string_agg(CASE WHEN suffix = '' THEN job ELSE job || ' ' || suffix END, ','), string_agg(CASE
           WHEN started IS NULL OR to_start IS NULL OR trigger = 5
@@ -20,15 +20,15 @@ internal sealed class HistoryCounts
 
     private readonly ChartBuilder chart;
     private readonly long from, step;
-    private readonly Dictionary<long, HashSet<string>> except;
-    private readonly HashSet<ExecutionId> unlike = [];
+    private readonly Dictionary<long, HashSet<string>> excluded;
+    private readonly HashSet<ExecutionId> mixedOutcomes = [];
     private readonly List<Attempt> attempts = [];
     private readonly Lock gate = new();
 
     private HistoryCounts(ChartBuilder chart, ReadChart asked)
     {
         (this.chart, from, step) = (chart, asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds);
-        except = asked.Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
+        excluded = asked.Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
             .ToDictionary(second => second.Key, second => second.ToHashSet());
     }
 
@@ -36,14 +36,14 @@ internal sealed class HistoryCounts
     {
         var counts = new HistoryCounts(chart, asked);
         var (from, end) = (counts.from, chart.End.ToUnixTimeSeconds());
-        if (asked.Job is { } job) await ScanAsync($"{Seconds} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
+        if (asked.Job is { } job) await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
         else await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
 
-        var dueTimes = counts.unlike.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
+        var dueTimes = counts.mixedOutcomes.Select(id => ExecutionId.Scheduled(id.Job, id.Due)).ToHashSet();
         foreach (var execution in await HistorySummary.ReadDueTimesAsync(database, dueTimes, cancel))
-            if (counts.unlike.Contains(execution.Id)) chart.Add(execution);
+            if (counts.mixedOutcomes.Contains(execution.Id)) chart.Add(execution);
 
-        Task ScanPartAsync((long From, long End) part) => ScanAsync(Seconds, ("from", part.From), ("end", part.End));
+        Task ScanPartAsync((long From, long End) part) => ScanAsync(AttemptsPerSecondSql, ("from", part.From), ("end", part.End));
 
         Task ScanAsync(string sql, params (string, object)[] parameters) =>
             database.ScanAsync($"{sql} GROUP BY due", row => counts.Add(row.GetInt64(0), row.GetString(1), row.GetString(2)), cancel, parameters);
@@ -53,16 +53,16 @@ internal sealed class HistoryCounts
     {
         lock (gate)
         {
-            Read(due, names, values);
-            var (number, leftOut) = ((int)((due - from) / step), except.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>());
+            ParseAttempts(due, names, values);
+            var (number, leftOut) = ((int)((due - from) / step), excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>());
             for (var next = 0; next < attempts.Count;)
             {
                 var all = attempts[next++];
                 var name = names.AsSpan(all.Name);
-                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++) all = all.With(attempts[next]);
+                for (; next < attempts.Count && name.SequenceEqual(names.AsSpan(attempts[next].Name)); next++) all = all.Merge(attempts[next]);
                 if (leftOut?.Contains(name) == true) continue;
-                if (all.Outcome is { } outcome) chart.Add(number, outcome, all.IsBackfill ? null : all.Started - (all.ToStart ?? due * 1000), 1);
-                else unlike.Add(IdOf(name.ToString().Split(' '), due));
+                if (all.Outcome is { } outcome) chart.Add(number, outcome, all.IsBackfill ? null : all.Started - (all.PlannedStart ?? due * 1000), 1);
+                else mixedOutcomes.Add(IdOf(name.ToString().Split(' '), due));
             }
         }
 
@@ -70,7 +70,7 @@ internal sealed class HistoryCounts
     }
 
     // An execution's attempts must be adjacent. An index scan returns them that way, but SQL does not guarantee it.
-    private void Read(long due, string names, ReadOnlySpan<char> values)
+    private void ParseAttempts(long due, string names, ReadOnlySpan<char> values)
     {
         attempts.Clear();
         var isSorted = true;
@@ -89,8 +89,8 @@ internal sealed class HistoryCounts
 
     /// <summary>One attempt, or several merged attempts of an execution. Times are Unix milliseconds.</summary>
     /// <param name="Outcome">Null if the outcomes differ.</param>
-    /// <param name="ToStart">The planned start. Set only for attempts that started.</param>
-    private readonly record struct Attempt(Range Name, Outcome? Outcome, long? Started, long? ToStart, bool IsBackfill)
+    /// <param name="PlannedStart">The planned start. Set only for attempts that started.</param>
+    private readonly record struct Attempt(Range Name, Outcome? Outcome, long? Started, long? PlannedStart, bool IsBackfill)
     {
         /// <param name="text">Usually <c>8 * lateness + outcome</c>, followed by <c>+delay</c> if a delay was planned. Otherwise <c>outcome:started:to_start:trigger</c>.</param>
         public static Attempt Parse(Range name, ReadOnlySpan<char> text, long due)
@@ -109,8 +109,8 @@ internal sealed class HistoryCounts
             return new Attempt(name, (Outcome)Number(text[fields[0]]), started, planned, Number(text[fields[3]]) == (long)Trigger.Backfill);
         }
 
-        public Attempt With(Attempt other) => new(
-            Name, Outcome == other.Outcome ? Outcome : null, Min(Started, other.Started), Min(ToStart, other.ToStart), IsBackfill || other.IsBackfill);
+        public Attempt Merge(Attempt other) => new(
+            Name, Outcome == other.Outcome ? Outcome : null, Min(Started, other.Started), Min(PlannedStart, other.PlannedStart), IsBackfill || other.IsBackfill);
 
         private static long? Min(long? a, long? b) => a is null || b < a ? b : a;
 

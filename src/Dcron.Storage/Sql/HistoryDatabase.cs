@@ -9,16 +9,16 @@ namespace Dcron.Storage.Sql;
 internal abstract class HistoryDatabase : IAsyncDisposable
 {
     /// <summary>The non-key columns, which an upsert replaces.</summary>
-    private static readonly string[] Replaced =
+    private static readonly string[] ReplacedColumns =
     [
         "evidence", "trigger", "revision", "outcome", "exit_code", "reason", "started", "finished", "output_cut", "output", "planned", "request", "to_start",
         "cpu", "peak_memory",
     ];
 
-    protected static readonly string AttemptColumns = "job, due, suffix, node, number, " + string.Join(", ", Replaced);
+    protected static readonly string AttemptColumns = "job, due, suffix, node, number, " + string.Join(", ", ReplacedColumns);
 
     protected static readonly string OnAttemptConflict =
-        "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET " + string.Join(", ", Replaced.Select(c => $"{c} = excluded.{c}"))
+        "ON CONFLICT (job, due, suffix, node, number) DO UPDATE SET " + string.Join(", ", ReplacedColumns.Select(c => $"{c} = excluded.{c}"))
         + " WHERE excluded.evidence >= dcron_attempts.evidence";
 
     protected const string SkipColumns = "job, through, after, suffix, reason, schedule, timezone, at";
@@ -27,19 +27,19 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         "ON CONFLICT (job, through, after, suffix) DO UPDATE SET reason = excluded.reason, schedule = excluded.schedule, timezone = excluded.timezone, at = excluded.at";
 
     /// <summary>The database's location for messages, such as <c>/var/lib/dcron/history.db</c>.</summary>
-    public abstract string Where { get; }
+    public abstract string Location { get; }
 
     /// <summary>A text type that sorts by code point, which nearly matches <see cref="string.CompareOrdinal(string, string)"/>.</summary>
     public abstract string TextType { get; }
 
     /// <summary>True if output is stored inline, so that reading a later column also reads the whole output.</summary>
-    public abstract bool ReadsThroughOutput { get; }
+    public abstract bool StoresOutputInline { get; }
 
     /// <summary>A SQL table expression whose <c>value</c> column lists the strings of a JSON array parameter.</summary>
-    public abstract string TextsOfJsonArray(string parameter);
+    public abstract string JsonArrayTableSql(string parameter);
 
     /// <summary>SQL that replaces the output of matching attempts with <c>@output</c> and counts the old output as truncated.</summary>
-    public abstract string ReplaceOutput(string condition);
+    public abstract string ReplaceOutputSql(string condition);
 
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
@@ -52,11 +52,11 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>The rows must be sorted by key and have no duplicate keys.</summary>
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel);
 
-    /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpace"/>
+    /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpaceWarning"/>
     public string LowSpace { get; protected set; } = "";
 
     /// <summary>Manages disk space for a database that has no server to do it.</summary>
-    public virtual Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
+    public virtual Task MaintainAsync(CancellationToken cancel) => Task.CompletedTask;
 
     public abstract ValueTask DisposeAsync();
 
@@ -64,12 +64,12 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     protected abstract string? Explain(Exception fault);
 
     /// <summary>Whether the database is healthy but rejected a value.</summary>
-    protected abstract bool IsRefusal(Exception fault);
+    protected abstract bool IsRejectedValue(Exception fault);
 
-    protected abstract DataConnection Linq(DbConnection connection);
+    protected abstract DataConnection CreateDataConnection(DbConnection connection);
 
     /// <exception cref="StoreUnavailableException">The write failed, and nothing was changed.</exception>
-    public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => ExplainedAsync(async () =>
+    public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => TranslateErrorsAsync(async () =>
     {
         await using var connection = await OpenAsync(cancel);
         await using var transaction = await connection.BeginTransactionAsync(cancel);
@@ -94,36 +94,36 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         {
             await WriteAsync(write, cancel);
         }
-        catch (StoreUnavailableException e) when (e.InnerException is { } fault && IsRefusal(fault))
+        catch (StoreUnavailableException e) when (e.InnerException is { } fault && IsRejectedValue(fault))
         {
             throw new RecordRefusedException(e.Message, fault);
         }
     }
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
-    public Task<T> ReadAsync<T>(Func<DataConnection, Task<T>> read, CancellationToken cancel) => ExplainedAsync(async () =>
+    public Task<T> ReadAsync<T>(Func<DataConnection, Task<T>> read, CancellationToken cancel) => TranslateErrorsAsync(async () =>
     {
         await using var connection = await OpenAsync(cancel);
-        await using var linq = Linq(connection);
+        await using var linq = CreateDataConnection(connection);
         return await read(linq);
     });
 
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
     public Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        ExplainedAsync(async () =>
+        TranslateErrorsAsync(async () =>
         {
             await using var connection = await OpenAsync(cancel);
-            await using var command = connection.Command(sql, parameters);
-            return await command.RowsAsync(read, cancel);
+            await using var command = connection.BuildCommand(sql, parameters);
+            return await command.ReadRowsAsync(read, cancel);
         });
 
     /// <summary>Streams rows to a callback, for results that are too large for memory.</summary>
     /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
     public Task ScanAsync(string sql, Action<DbDataReader> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        ExplainedAsync(async () =>
+        TranslateErrorsAsync(async () =>
         {
             await using var connection = await OpenAsync(cancel);
-            await using var command = connection.Command(sql, parameters);
+            await using var command = connection.BuildCommand(sql, parameters);
 
             // Use a dedicated thread: SQLite always blocks, and the actors that start jobs share the thread pool.
             return await Task.Factory.StartNew(
@@ -143,7 +143,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         return true;
     }
 
-    protected async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
+    protected async Task<T> TranslateErrorsAsync<T>(Func<Task<T>> work)
     {
         try
         {

@@ -20,7 +20,7 @@ internal static class HistorySchema
     private const int Format3 = 7;
 
     // The primary key, read backwards, serves a job's pages newest first. List columns precede the output, so that listing never reads overflow pages. One covering index serves all cross-job queries and counts, because each extra index slows writes. Unsuccessful attempts are rare and have a partial index. "(text)" is a placeholder for the text type that sorts by code point.
-    private static string[][] VersionsOf(HistoryDatabase database) =>
+    private static string[][] GetMigrations(HistoryDatabase database) =>
     [
         [
             """
@@ -41,14 +41,14 @@ internal static class HistorySchema
             "CREATE INDEX dcron_skips_at ON dcron_skips (at)",
             "CREATE TABLE dcron_trimmed (job (text) NOT NULL PRIMARY KEY, through bigint NOT NULL)",
         ],
-        [.. database.ReadsThroughOutput ? WithStartsBeforeOutput : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"], ByDueTimeWithStarts],
+        [.. database.StoresOutputInline ? RebuildWithStartColumn : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"], CreateDueIndex],
     ];
 
-    private const string ByDueTimeWithStarts =
+    private const string CreateDueIndex =
         "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished, to_start)";
 
     // Rebuilds the table, because an added column would follow the output and make lists read it. Dropping the old table drops its indexes.
-    private static readonly string[] WithStartsBeforeOutput =
+    private static readonly string[] RebuildWithStartColumn =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_4",
         """
@@ -67,7 +67,7 @@ internal static class HistorySchema
     ];
 
     // Backward-compatible changes have a separate version that the previous release ignores, so its nodes can still start.
-    private static string[][] AdditionsOf(HistoryDatabase database) =>
+    private static string[][] GetCompatibleMigrations(HistoryDatabase database) =>
     [
         [
             "CREATE TABLE dcron_horizon (id integer NOT NULL PRIMARY KEY, due bigint NOT NULL)",
@@ -76,11 +76,11 @@ internal static class HistorySchema
               shelf integer NOT NULL, last_due bigint NOT NULL, id bigint NOT NULL, first_due bigint NOT NULL, version bigint NOT NULL, data bytea NOT NULL,
               PRIMARY KEY (shelf, last_due, id))
             """,
-            .. database.ReadsThroughOutput ? WithUsageBeforeOutput : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
+            .. database.StoresOutputInline ? RebuildWithUsageColumns : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
         ],
     ];
 
-    private static readonly string[] WithUsageBeforeOutput =
+    private static readonly string[] RebuildWithUsageColumns =
     [
         "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_5",
         """
@@ -98,7 +98,7 @@ internal static class HistorySchema
         """,
         "DROP TABLE dcron_attempts_5",
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
-        ByDueTimeWithStarts,
+        CreateDueIndex,
     ];
 
     public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel) =>
@@ -110,11 +110,11 @@ internal static class HistorySchema
         };
 
     public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel) =>
-        MarkAsync(transaction, format switch { StoreFormat.V1 => First, StoreFormat.V2 => Compressed, _ => Format3 }, cancel);
+        RaiseVersionAsync(transaction, format switch { StoreFormat.V1 => First, StoreFormat.V2 => Compressed, _ => Format3 }, cancel);
 
-    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) => MarkAsync(transaction, Packed, cancel);
+    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) => RaiseVersionAsync(transaction, Packed, cancel);
 
-    private static Task MarkAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
+    private static Task RaiseVersionAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
         transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", version));
 
     /// <summary>Migrates the database to the current version within the given transaction.</summary>
@@ -122,26 +122,26 @@ internal static class HistorySchema
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
         await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
-        var (found, added) = (await VersionAsync(transaction, "history", cancel), await VersionAsync(transaction, "history-additions", cancel));
+        var (found, added) = (await ReadVersionAsync(transaction, "history", cancel), await ReadVersionAsync(transaction, "history-additions", cancel));
         if (found > Format3)
         {
             throw new StoreUnavailableException(
-                $"The history in {database.Where} has schema version {found}, written by a newer dcrond. This release supports version {Format3}. "
+                $"The history in {database.Location} has schema version {found}, written by a newer dcrond. This release supports version {Format3}. "
                 + "Run the newer release, or use a different database.");
         }
 
         // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
-        var (tables, additions) = (added > 0 ? Compressed : found, AdditionsOf(database));
-        foreach (var statement in VersionsOf(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
-            await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);
-        if (found < First) await NoteAsync(transaction, "history", Compressed, cancel);
-        if (added < additions.Length) await NoteAsync(transaction, "history-additions", additions.Length, cancel);
+        var (tables, additions) = (added > 0 ? Compressed : found, GetCompatibleMigrations(database));
+        foreach (var statement in GetMigrations(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
+            await transaction.ExecuteWithoutTimeoutAsync(statement.Replace("(text)", database.TextType), cancel);
+        if (found < First) await WriteVersionAsync(transaction, "history", Compressed, cancel);
+        if (added < additions.Length) await WriteVersionAsync(transaction, "history-additions", additions.Length, cancel);
     }
 
-    private static async Task<int> VersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
+    private static async Task<int> ReadVersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
         Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
 
-    private static async Task NoteAsync(DbTransaction transaction, string part, int version, CancellationToken cancel)
+    private static async Task WriteVersionAsync(DbTransaction transaction, string part, int version, CancellationToken cancel)
     {
         await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
         await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", version));

@@ -11,7 +11,7 @@ namespace Dcron.Storage.Sql;
 internal static class HistorySearch
 {
     // Bounds the queries per page, because executions that succeeded on a retry are false candidates in a search for failures.
-    private const int MaxTurns = 20;
+    private const int MaxQueriesPerPage = 20;
 
     // Output is searched in memory, because neither database folds the case of all Unicode letters. These limits apply per page.
     private const int MaxOutputs = 3_000;
@@ -24,9 +24,9 @@ internal static class HistorySearch
     public static async Task<Page<RecordedExecution>> FindAsync(DataConnection db, ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel)
     {
         var found = new List<RecordedExecution>();
-        for (var turn = 0; turn < (query.Output is null ? MaxTurns : 1); turn++)
+        for (var turn = 0; turn < (query.Output is null ? MaxQueriesPerPage : 1); turn++)
         {
-            var candidates = await CandidatesAsync(db, query, behind, limit + 1, cancel);
+            var candidates = await FindCandidatesAsync(db, query, behind, limit + 1, cancel);
             found.AddRange(candidates.Items.Where(query.Matches));
             if (found.Count > limit) return new Page<RecordedExecution>([.. found.Take(limit)], found[limit - 1].Id.ToString());
             if (candidates.Next is null) return new Page<RecordedExecution>([.. found], null);
@@ -36,15 +36,15 @@ internal static class HistorySearch
         return new Page<RecordedExecution>([.. found], behind.ToString());
     }
 
-    public static async Task<Page<RecordedExecution>> CandidatesAsync(
+    public static async Task<Page<RecordedExecution>> FindCandidatesAsync(
         DataConnection db, ExecutionQuery query, ExecutionId? behind, int most, CancellationToken cancel)
     {
-        if (query.Output is not null) return await SayingAsync(db, query, behind, most, cancel);
+        if (query.Output is not null) return await SearchOutputAsync(db, query, behind, most, cancel);
         var found = await ReadAsync(db, query, behind, most + 1, cancel);
         return new Page<RecordedExecution>([.. found.Take(most)], found.Count > most ? found[most - 1].Id.ToString() : null);
     }
 
-    private static async Task<Page<RecordedExecution>> SayingAsync(
+    private static async Task<Page<RecordedExecution>> SearchOutputAsync(
         DataConnection db, ExecutionQuery query, ExecutionId? behind, int most, CancellationToken cancel)
     {
         var found = new List<RecordedExecution>();
@@ -70,7 +70,7 @@ internal static class HistorySearch
         DataConnection db, ExecutionQuery query, ExecutionId? behind, int most, CancellationToken cancel)
     {
         var attempts = db.GetTable<AttemptRow>();
-        var keys = Having(attempts, Behind(Within(attempts, query), behind), query)
+        var keys = FilterByOutcomeAndNode(attempts, AfterCursor(FilterByJobTimeAndTrigger(attempts, query), behind), query)
             .Select(a => new { a.Due, a.Job, a.Suffix }).Distinct()
             .OrderByDescending(k => k.Due).ThenByDescending(k => k.Job).ThenByDescending(k => k.Suffix)
             .Take(most);
@@ -80,7 +80,7 @@ internal static class HistorySearch
         return [.. AttemptRow.Group(rows).OrderBy(e => e.Id, Order)];
     }
 
-    private static IQueryable<AttemptRow> Within(IQueryable<AttemptRow> attempts, ExecutionQuery query)
+    private static IQueryable<AttemptRow> FilterByJobTimeAndTrigger(IQueryable<AttemptRow> attempts, ExecutionQuery query)
     {
         if (query.Job is { Value: var job }) attempts = attempts.Where(a => a.Job == job);
         if (query.From?.AddTicks(TimeSpan.TicksPerSecond - 1).ToUnixTimeSeconds() is { } from) attempts = attempts.Where(a => a.Due >= from);
@@ -89,7 +89,7 @@ internal static class HistorySearch
         return attempts;
     }
 
-    private static IQueryable<AttemptRow> Having(IQueryable<AttemptRow> all, IQueryable<AttemptRow> attempts, ExecutionQuery query)
+    private static IQueryable<AttemptRow> FilterByOutcomeAndNode(IQueryable<AttemptRow> all, IQueryable<AttemptRow> attempts, ExecutionQuery query)
     {
         var node = query.Node;
         if (query.Outcomes.IsEmpty) return node is null ? attempts : attempts.Where(a => a.Node == node);
@@ -101,7 +101,7 @@ internal static class HistorySearch
         return node is null ? attempts : attempts.Where(a => all.Any(b => b.Job == a.Job && b.Due == a.Due && b.Suffix == a.Suffix && b.Node == node));
     }
 
-    private static IQueryable<AttemptRow> Behind(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
+    private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
     {
         if (cursor is not { } behind) return attempts;
         var (due, job, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Job.Value, behind.Suffix);

@@ -9,23 +9,23 @@ namespace Dcron.Storage.Sql;
 /// <summary>Reads the due times of all jobs for a <see cref="SummaryBuilder"/>.</summary>
 internal static class HistorySummary
 {
-    private static readonly int Parts = Math.Min(Environment.ProcessorCount, 4);
+    private static readonly int Parallelism = Math.Min(Environment.ProcessorCount, 4);
 
-    private const string Extent =
+    private const string DueRangeSql =
         "SELECT (SELECT min(due) FROM dcron_attempts WHERE due >= @from), (SELECT max(due) FROM dcron_attempts WHERE due < @end)";
 
     // An index-only scan that returns one row per second, because fetching a row costs several times more than appending a name.
-    private const string Attempts =
+    private const string AttemptsSql =
         """
         SELECT due, string_agg(CASE WHEN outcome = 1 AND suffix = '' THEN job ELSE '!' || job END, ',')
         FROM dcron_attempts WHERE due >= @from AND due < @end GROUP BY due
         """;
 
-    private const string Skips =
+    private const string SkipsSql =
         "SELECT job, through, after, suffix, reason, schedule, timezone, at FROM dcron_skips WHERE through > @after AND after < @through";
 
     // A key is a due time of 13 characters and a job. CROSS JOIN keeps SQLite from scanning the table for each key.
-    private const string OfDueTimes =
+    private const string AttemptsByDueTimeSql =
         $"""
         SELECT {AttemptRow.Columns}, '' FROM (SELECT value AS wanted FROM (texts)) AS keys CROSS JOIN dcron_attempts
         WHERE due = CAST(substr(wanted, 1, 13) AS bigint) AND job = substr(wanted, 14)
@@ -41,17 +41,17 @@ internal static class HistorySummary
             {
                 var seconds = new List<(long Due, string Jobs)>();
                 await database.ScanAsync(
-                    Attempts, number == 0 ? row => Note(summary, row.GetInt64(0), row.GetString(1)) : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
+                    AttemptsSql, number == 0 ? row => AddToSummary(summary, row.GetInt64(0), row.GetString(1)) : row => seconds.Add((row.GetInt64(0), row.GetString(1))),
                     cancel, ("from", part.From), ("end", part.End));
                 return seconds;
             }));
-        foreach (var (due, jobs) in later.SelectMany(seconds => seconds)) Note(summary, due, jobs);
+        foreach (var (due, jobs) in later.SelectMany(seconds => seconds)) AddToSummary(summary, due, jobs);
 
         await database.ScanAsync(
-            Skips, row => summary.Add(SkipOf(row)), cancel, ("after", after.ToUnixTimeMilliseconds()), ("through", through.ToUnixTimeMilliseconds()));
+            SkipsSql, row => summary.Add(ReadSkip(row)), cancel, ("after", after.ToUnixTimeMilliseconds()), ("through", through.ToUnixTimeMilliseconds()));
         await database.ScanAsync(
             "SELECT job, through FROM dcron_trimmed WHERE through > @after",
-            row => summary.NoteTrimmed(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))), cancel,
+            row => summary.RecordTrimmedThrough(row.GetString(0), DateTimeOffset.FromUnixTimeMilliseconds(row.GetInt64(1))), cancel,
             ("after", after.ToUnixTimeMilliseconds()));
     }
 
@@ -61,8 +61,8 @@ internal static class HistorySummary
     {
         if (dueTimes.Count == 0) return [];
         var keys = dueTimes.Select(id => id.Due.ToUnixTimeSeconds().ToString("0000000000000;-000000000000", CultureInfo.InvariantCulture) + id.Job.Value);
-        var query = OfDueTimes.Replace("(texts)", database.TextsOfJsonArray("@keys"), StringComparison.Ordinal);
-        var parts = await Task.WhenAll(keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parts) + 1)).Select(async some =>
+        var query = AttemptsByDueTimeSql.Replace("(texts)", database.JsonArrayTableSql("@keys"), StringComparison.Ordinal);
+        var parts = await Task.WhenAll(keys.Chunk(Math.Max(1_000, (dueTimes.Count / Parallelism) + 1)).Select(async some =>
         {
             var rows = new List<AttemptRow>(some.Length);
             await database.ScanAsync(query, row => rows.Add(AttemptRow.Read(row)), cancel, ("keys", JsonSerializer.Serialize(some)));
@@ -75,23 +75,23 @@ internal static class HistorySummary
     public static async Task<IEnumerable<(long From, long End)>> SplitAsync(HistoryDatabase database, long from, long end, CancellationToken cancel)
     {
         var (first, last) = (await database.QueryAsync(
-            Extent, row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)), cancel, ("from", from), ("end", end)))[0];
+            DueRangeSql, row => row.IsDBNull(0) || row.IsDBNull(1) ? (0, -1) : (row.GetInt64(0), row.GetInt64(1)), cancel, ("from", from), ("end", end)))[0];
         var length = last - first + 1;
-        return Enumerable.Range(0, Parts).Select(i => (From: first + (length * i / Parts), End: first + (length * (i + 1) / Parts)))
+        return Enumerable.Range(0, Parallelism).Select(i => (From: first + (length * i / Parallelism), End: first + (length * (i + 1) / Parallelism)))
             .Where(part => part.From < part.End);
     }
 
-    private static void Note(SummaryBuilder summary, long due, ReadOnlySpan<char> jobs)
+    private static void AddToSummary(SummaryBuilder summary, long due, ReadOnlySpan<char> jobs)
     {
         foreach (var range in jobs.Split(','))
         {
             var job = jobs[range];
-            if (job[0] == '!') summary.NoteOther(job[1..], due);
-            else summary.NoteSuccess(job, due);
+            if (job[0] == '!') summary.RecordOther(job[1..], due);
+            else summary.RecordSuccess(job, due);
         }
     }
 
-    private static SkipRecord SkipOf(DbDataReader row) => new SkipRow
+    private static SkipRecord ReadSkip(DbDataReader row) => new SkipRow
     {
         Job = row.GetString(0),
         Through = row.GetInt64(1),

@@ -42,18 +42,18 @@ internal sealed record AttemptRow
     /// <summary>Write-only: the upsert uses it to keep the more reliable record. See <see cref="History.Evidence"/>.</summary>
     [NotColumn] public int Evidence { get; init; }
 
-    public static AttemptRow Of(AttemptRecord record) => new()
+    public static AttemptRow From(AttemptRecord record) => new()
     {
         Job = record.Id.Execution.Job.Value,
         Due = record.Id.Execution.Due.ToUnixTimeSeconds(),
         Suffix = record.Id.Execution.Suffix ?? "",
-        Node = StoredText.Of(record.Id.Node),
+        Node = StoredText.Sanitize(record.Id.Node),
         Number = record.Id.Number,
         Trigger = (int)record.Trigger,
         Revision = record.Revision,
         Outcome = (int)record.Result.Outcome,
         ExitCode = record.Result.ExitCode,
-        Reason = StoredText.Of(record.Result.Reason),
+        Reason = StoredText.Sanitize(record.Result.Reason),
         Started = record.Result.StartedAt?.ToUnixTimeMilliseconds(),
         Finished = record.Result.FinishedAt.ToUnixTimeMilliseconds(),
         ToStart = record.ToStartAt?.ToUnixTimeMilliseconds(),
@@ -62,8 +62,8 @@ internal sealed record AttemptRow
         PeakMemory = record.Result.Usage?.PeakMemory,
         Request = record.Request is { } request ? StoredRequest.Write(request) : null,
         OutputCut = record.OutputCut,
-        Output = StoredText.Of(record.Output),
-        Evidence = Dcron.Actors.History.Evidence.Of(record),
+        Output = StoredText.Sanitize(record.Output),
+        Evidence = Dcron.Actors.History.Evidence.Score(record),
     };
 
     public static AttemptRow Read(DbDataReader row) => new()
@@ -155,15 +155,15 @@ internal sealed record SkipRow
     [Column("timezone")] public required string? TimeZone { get; init; }
     [Column("at")] public required long At { get; init; }
 
-    public static SkipRow Of(SkipRecord skip) => new()
+    public static SkipRow From(SkipRecord skip) => new()
     {
         Job = skip.Job.Value,
         Through = skip.Through.ToUnixTimeMilliseconds(),
         After = skip.After.ToUnixTimeMilliseconds(),
         Suffix = skip.Suffix,
-        Reason = StoredText.Of(skip.Reason),
-        Schedule = StoredText.Of(skip.Schedule),
-        TimeZone = skip.TimeZone is { } zone ? StoredText.Of(zone) : null,
+        Reason = StoredText.Sanitize(skip.Reason),
+        Schedule = StoredText.Sanitize(skip.Schedule),
+        TimeZone = skip.TimeZone is { } zone ? StoredText.Sanitize(zone) : null,
         At = skip.At.ToUnixTimeMilliseconds(),
     };
 

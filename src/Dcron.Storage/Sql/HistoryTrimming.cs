@@ -6,32 +6,32 @@ namespace Dcron.Storage.Sql;
 /// <summary>Deletes old history in small batches, oldest first, and records each job's last deleted due time.</summary>
 internal static class HistoryTrimming
 {
-    private const string OfJob = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
-    private const string OfJobByAge = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
+    private const string ByJobThroughExecution = "job = @job AND (due, suffix) <= (@due, @suffix) ORDER BY due, suffix";
+    private const string ByJobAndAge = "job = @job AND due < @due AND finished < @before ORDER BY due, suffix";
 
     /// <summary>Deletes a limited number of rows per job, and returns the jobs that may have more to delete.</summary>
     public static async Task<IReadOnlyCollection<JobId>> TrimAsync(
-        HistoryDatabase database, ReusedCommands sql, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most,
+        HistoryDatabase database, ReusedCommands sql, IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int maxRows,
         CancellationToken cancel)
     {
         // Most jobs have no skips and nothing too old. One query for all jobs saves three statements for each of those.
         var contents = await sql.QueryAsync(
             $"""
             SELECT value, (SELECT min(due) FROM dcron_attempts WHERE job = value), (SELECT min(through) FROM dcron_skips WHERE job = value)
-            FROM {database.TextsOfJsonArray("@jobs")}
+            FROM {database.JsonArrayTableSql("@jobs")}
             """,
             r => new Contents(JobId.Of(r.GetString(0)), r.IsDBNull(1) ? null : r.GetInt64(1), HasSkips: !r.IsDBNull(2)),
             cancel, ("jobs", JsonSerializer.Serialize(jobs.Keys.Select(job => job.Value))));
 
         var more = new List<JobId>();
         foreach (var of in contents.OrderBy(of => of.Job))
-            if (await TrimAsync(sql, of, jobs[of.Job], now, most, cancel) >= most) more.Add(of.Job);
+            if (await TrimAsync(sql, of, jobs[of.Job], now, maxRows, cancel) >= maxRows) more.Add(of.Job);
         return more;
     }
 
-    private static async Task<int> TrimAsync(ReusedCommands sql, Contents of, HistoryPolicy keep, DateTimeOffset now, int most, CancellationToken cancel)
+    private static async Task<int> TrimAsync(ReusedCommands sql, Contents contents, HistoryPolicy keep, DateTimeOffset now, int maxRows, CancellationToken cancel)
     {
-        var (deleted, job) = (0, of.Job);
+        var (deleted, job) = (0, contents.Job);
         var name = ("job", (object)job.Value);
 
         // Find the newest execution beyond the retention count. It and all older ones are deleted.
@@ -39,47 +39,47 @@ internal static class HistoryTrimming
             "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)), cancel, name, ("keep", keep.Keep));
         if (excess is [var (due, suffix)])
-            deleted += await ThroughAsync(sql, job, due, suffix, most, cancel);
+            deleted += await DeleteThroughExecutionAsync(sql, job, due, suffix, maxRows, cancel);
 
-        var excessSkips = !of.HasSkips ? [] : await sql.QueryAsync(
+        var excessSkips = !contents.HasSkips ? [] : await sql.QueryAsync(
             "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
         if (excessSkips is [var through])
-            deleted += await SkipsThroughAsync(sql, job.Value, through, most - deleted, cancel);
+            deleted += await DeleteSkipsThroughAsync(sql, job.Value, through, maxRows - deleted, cancel);
 
         if (keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
         {
             var before = now - age;
             var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-            if (of.OldestDue < before.ToUnixTimeSeconds())
-                deleted += await AttemptsAsync(sql, OfJobByAge, most - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
-            if (of.HasSkips) deleted += await SkipsAsync(sql, "job = @job AND at < @before ORDER BY through", most - deleted, cancel, name, instant);
+            if (contents.OldestDue < before.ToUnixTimeSeconds())
+                deleted += await DeleteAttemptsAsync(sql, ByJobAndAge, maxRows - deleted, cancel, name, ("due", before.ToUnixTimeSeconds()), instant);
+            if (contents.HasSkips) deleted += await DeleteSkipsAsync(sql, "job = @job AND at < @before ORDER BY through", maxRows - deleted, cancel, name, instant);
         }
 
         return deleted;
     }
 
-    public static Task<int> ThroughAsync(ReusedCommands sql, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
-        AttemptsAsync(sql, OfJob, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
+    public static Task<int> DeleteThroughExecutionAsync(ReusedCommands sql, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
+        DeleteAttemptsAsync(sql, ByJobThroughExecution, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
 
-    public static Task<int> AttemptsThroughAsync(ReusedCommands sql, string job, long due, int most, CancellationToken cancel) =>
-        AttemptsAsync(sql, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
+    public static Task<int> DeleteAttemptsThroughAsync(ReusedCommands sql, string job, long due, int most, CancellationToken cancel) =>
+        DeleteAttemptsAsync(sql, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
 
-    public static Task<int> SkipsThroughAsync(ReusedCommands sql, string job, long through, int most, CancellationToken cancel) =>
-        SkipsAsync(sql, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
+    public static Task<int> DeleteSkipsThroughAsync(ReusedCommands sql, string job, long through, int most, CancellationToken cancel) =>
+        DeleteSkipsAsync(sql, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
 
     public static async Task<int> TrimOlderAsync(ReusedCommands sql, DateTimeOffset before, int most, CancellationToken cancel)
     {
         var instant = ("before", (object)before.ToUnixTimeMilliseconds());
-        var deleted = await AttemptsAsync(
+        var deleted = await DeleteAttemptsAsync(
             sql, "due < @due AND finished < @before ORDER BY due", most, cancel, instant, ("due", before.ToUnixTimeSeconds() + 1));
-        return deleted + await SkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
+        return deleted + await DeleteSkipsAsync(sql, "at < @before ORDER BY at", most - deleted, cancel, instant);
     }
 
-    private static Task<int> AttemptsAsync(
+    private static Task<int> DeleteAttemptsAsync(
         ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
         DeleteAsync(sql, "dcron_attempts", "job, due, suffix, node, number", "due * 1000", which, most, cancel, parameters);
 
-    private static Task<int> SkipsAsync(
+    private static Task<int> DeleteSkipsAsync(
         ReusedCommands sql, string which, int most, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
         DeleteAsync(sql, "dcron_skips", "job, through, after, suffix", "through", which, most, cancel, parameters);
 

@@ -54,15 +54,15 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         }
     }
 
-    public override string Where => PostgreSqlAddress.Describe(settings);
+    public override string Location => PostgreSqlAddress.Describe(settings);
 
     public override string TextType => "text COLLATE \"C\"";
 
-    public override bool ReadsThroughOutput => false;
+    public override bool StoresOutputInline => false;
 
-    public override string TextsOfJsonArray(string parameter) => $"json_array_elements_text(CAST({parameter} AS json))";
+    public override string JsonArrayTableSql(string parameter) => $"json_array_elements_text(CAST({parameter} AS json))";
 
-    public override string ReplaceOutput(string condition) =>
+    public override string ReplaceOutputSql(string condition) =>
         $"UPDATE dcron_attempts SET output_cut = output_cut + octet_length(output), output = @output WHERE {condition}";
 
     private string Database => settings.Database ?? settings.Username ?? "";
@@ -75,63 +75,63 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     public override async Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel)
     {
         await using var command = Command(transaction, UpsertAttempts);
-        Add(command, "job", NpgsqlDbType.Text, attempts, r => r.Job);
-        Add(command, "due", NpgsqlDbType.Bigint, attempts, r => r.Due);
-        Add(command, "suffix", NpgsqlDbType.Text, attempts, r => r.Suffix);
-        Add(command, "node", NpgsqlDbType.Text, attempts, r => r.Node);
-        Add(command, "number", NpgsqlDbType.Integer, attempts, r => r.Number);
-        Add(command, "evidence", NpgsqlDbType.Integer, attempts, r => r.Evidence);
-        Add(command, "trigger", NpgsqlDbType.Integer, attempts, r => r.Trigger);
-        Add(command, "revision", NpgsqlDbType.Bigint, attempts, r => r.Revision);
-        Add(command, "outcome", NpgsqlDbType.Integer, attempts, r => r.Outcome);
-        Add(command, "exit_code", NpgsqlDbType.Integer, attempts, r => r.ExitCode);
-        Add(command, "reason", NpgsqlDbType.Text, attempts, r => r.Reason);
-        Add(command, "started", NpgsqlDbType.Bigint, attempts, r => r.Started);
-        Add(command, "finished", NpgsqlDbType.Bigint, attempts, r => r.Finished);
-        Add(command, "output_cut", NpgsqlDbType.Bigint, attempts, r => r.OutputCut);
-        Add(command, "output", NpgsqlDbType.Text, attempts, r => r.Output);
-        Add(command, "planned", NpgsqlDbType.Bigint, attempts, r => r.Planned);
-        Add(command, "request", NpgsqlDbType.Text, attempts, r => r.Request);
-        Add(command, "to_start", NpgsqlDbType.Bigint, attempts, r => r.ToStart);
-        Add(command, "cpu", NpgsqlDbType.Bigint, attempts, r => r.Cpu);
-        Add(command, "peak_memory", NpgsqlDbType.Bigint, attempts, r => r.PeakMemory);
+        AddArrayParameter(command, "job", NpgsqlDbType.Text, attempts, r => r.Job);
+        AddArrayParameter(command, "due", NpgsqlDbType.Bigint, attempts, r => r.Due);
+        AddArrayParameter(command, "suffix", NpgsqlDbType.Text, attempts, r => r.Suffix);
+        AddArrayParameter(command, "node", NpgsqlDbType.Text, attempts, r => r.Node);
+        AddArrayParameter(command, "number", NpgsqlDbType.Integer, attempts, r => r.Number);
+        AddArrayParameter(command, "evidence", NpgsqlDbType.Integer, attempts, r => r.Evidence);
+        AddArrayParameter(command, "trigger", NpgsqlDbType.Integer, attempts, r => r.Trigger);
+        AddArrayParameter(command, "revision", NpgsqlDbType.Bigint, attempts, r => r.Revision);
+        AddArrayParameter(command, "outcome", NpgsqlDbType.Integer, attempts, r => r.Outcome);
+        AddArrayParameter(command, "exit_code", NpgsqlDbType.Integer, attempts, r => r.ExitCode);
+        AddArrayParameter(command, "reason", NpgsqlDbType.Text, attempts, r => r.Reason);
+        AddArrayParameter(command, "started", NpgsqlDbType.Bigint, attempts, r => r.Started);
+        AddArrayParameter(command, "finished", NpgsqlDbType.Bigint, attempts, r => r.Finished);
+        AddArrayParameter(command, "output_cut", NpgsqlDbType.Bigint, attempts, r => r.OutputCut);
+        AddArrayParameter(command, "output", NpgsqlDbType.Text, attempts, r => r.Output);
+        AddArrayParameter(command, "planned", NpgsqlDbType.Bigint, attempts, r => r.Planned);
+        AddArrayParameter(command, "request", NpgsqlDbType.Text, attempts, r => r.Request);
+        AddArrayParameter(command, "to_start", NpgsqlDbType.Bigint, attempts, r => r.ToStart);
+        AddArrayParameter(command, "cpu", NpgsqlDbType.Bigint, attempts, r => r.Cpu);
+        AddArrayParameter(command, "peak_memory", NpgsqlDbType.Bigint, attempts, r => r.PeakMemory);
         await command.ExecuteNonQueryAsync(cancel);
     }
 
     public override async Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel)
     {
         await using var command = Command(transaction, UpsertSkips);
-        Add(command, "job", NpgsqlDbType.Text, skips, r => r.Job);
-        Add(command, "through", NpgsqlDbType.Bigint, skips, r => r.Through);
-        Add(command, "after", NpgsqlDbType.Bigint, skips, r => r.After);
-        Add(command, "suffix", NpgsqlDbType.Text, skips, r => r.Suffix);
-        Add(command, "reason", NpgsqlDbType.Text, skips, r => r.Reason);
-        Add(command, "schedule", NpgsqlDbType.Text, skips, r => r.Schedule);
-        Add(command, "timezone", NpgsqlDbType.Text, skips, r => r.TimeZone);
-        Add(command, "at", NpgsqlDbType.Bigint, skips, r => r.At);
+        AddArrayParameter(command, "job", NpgsqlDbType.Text, skips, r => r.Job);
+        AddArrayParameter(command, "through", NpgsqlDbType.Bigint, skips, r => r.Through);
+        AddArrayParameter(command, "after", NpgsqlDbType.Bigint, skips, r => r.After);
+        AddArrayParameter(command, "suffix", NpgsqlDbType.Text, skips, r => r.Suffix);
+        AddArrayParameter(command, "reason", NpgsqlDbType.Text, skips, r => r.Reason);
+        AddArrayParameter(command, "schedule", NpgsqlDbType.Text, skips, r => r.Schedule);
+        AddArrayParameter(command, "timezone", NpgsqlDbType.Text, skips, r => r.TimeZone);
+        AddArrayParameter(command, "at", NpgsqlDbType.Bigint, skips, r => r.At);
         await command.ExecuteNonQueryAsync(cancel);
     }
 
     public override ValueTask DisposeAsync() => source.DisposeAsync();
 
-    protected override DataConnection Linq(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
+    protected override DataConnection CreateDataConnection(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // Classes of SQLSTATE: data exception, integrity constraint violation, program limit exceeded.
-    protected override bool IsRefusal(Exception fault) => fault is PostgresException { SqlState: ['2', '2' or '3', ..] or ['5', '4', ..] };
+    protected override bool IsRejectedValue(Exception fault) => fault is PostgresException { SqlState: ['2', '2' or '3', ..] or ['5', '4', ..] };
 
     protected override string? Explain(Exception fault) => fault switch
     {
-        PostgresException e => $"The history in {Where} {Meaning(e)}",
+        PostgresException e => $"The history in {Location} {DescribeError(e)}",
         NpgsqlException { InnerException: SocketException e } =>
-            $"The history in {Where} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
+            $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
         NpgsqlException { InnerException: TimeoutException } or TimeoutException =>
-            $"The history in {Where} timed out. Check the server's load and the network connection.",
-        NpgsqlException e => $"The history in {Where} failed: {e.Message}",
-        SocketException e => $"The history in {Where} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
+            $"The history in {Location} timed out. Check the server's load and the network connection.",
+        NpgsqlException e => $"The history in {Location} failed: {e.Message}",
+        SocketException e => $"The history in {Location} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
         _ => null,
     };
 
-    private string Meaning(PostgresException fault) => fault.SqlState switch
+    private string DescribeError(PostgresException fault) => fault.SqlState switch
     {
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
             $"rejected user '{settings.Username}': {fault.MessageText}. Correct the user name or password in dcron.postgresql.connection-string.",
@@ -148,7 +148,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     private static NpgsqlCommand Command(DbTransaction transaction, string sql) =>
         new(sql, (NpgsqlConnection)transaction.Connection!, (NpgsqlTransaction)transaction);
 
-    private static void Add<TRow, TValue>(NpgsqlCommand command, string name, NpgsqlDbType type, IReadOnlyList<TRow> rows, Func<TRow, TValue> value)
+    private static void AddArrayParameter<TRow, TValue>(NpgsqlCommand command, string name, NpgsqlDbType type, IReadOnlyList<TRow> rows, Func<TRow, TValue> value)
     {
         var values = new TValue[rows.Count];
         for (var i = 0; i < values.Length; i++) values[i] = value(rows[i]);

@@ -18,16 +18,16 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
         """;
 
-    private const string PutBeat =
+    private const string UpsertHeartbeat =
         """
         INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
         ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
         """;
 
     // Heartbeats need not be durable, because the next one follows in a second.
-    private const string WithoutFlush = "SELECT set_config('synchronous_commit', 'off', true)";
+    private const string DisableSynchronousCommit = "SELECT set_config('synchronous_commit', 'off', true)";
 
-    private const string NothingButThese =
+    private const string HasOnlyDcronTables =
         @"SELECT NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = ANY (current_schemas(false)) AND tablename NOT LIKE 'dcron\_%')";
 
     private readonly NpgsqlDataSource source;
@@ -36,12 +36,12 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
     {
         var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 3, Timeout = 2, CommandTimeout = 2 };
         source = NpgsqlDataSource.Create(settings);
-        Where = PostgreSqlAddress.Describe(settings);
+        Description = PostgreSqlAddress.Describe(settings);
     }
 
-    public string Where { get; }
+    public string Description { get; }
 
-    public async Task<StoredMembers> LookAsync(ListBeat? own, CancellationToken cancel)
+    public async Task<StoredMembers> HeartbeatAndReadAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
         try
         {
@@ -65,29 +65,29 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
 
     public ValueTask DisposeAsync() => source.DisposeAsync();
 
-    private async Task<StoredMembers> ReadAsync(ListBeat? own, CancellationToken cancel)
+    private async Task<StoredMembers> ReadAsync(StoreHeartbeat? own, CancellationToken cancel)
     {
         await using var connection = await source.OpenConnectionAsync(cancel);
         await using var batch = new NpgsqlBatch(connection);
         if (own is not null)
         {
-            batch.BatchCommands.Add(Command(WithoutFlush));
-            batch.BatchCommands.Add(Command(PutBeat, own.Node.Name, StoredList.WriteBeat(own)));
+            batch.BatchCommands.Add(Command(DisableSynchronousCommit));
+            batch.BatchCommands.Add(Command(UpsertHeartbeat, own.Node.Name, StoredList.WriteHeartbeat(own)));
         }
 
         batch.BatchCommands.Add(Command("SELECT list FROM dcron_cluster"));
         batch.BatchCommands.Add(Command("SELECT beat FROM dcron_beats"));
-        batch.BatchCommands.Add(Command(NothingButThese));
+        batch.BatchCommands.Add(Command(HasOnlyDcronTables));
         await using var rows = await batch.ExecuteReaderAsync(cancel);
-        var taken = own is null ? 0 : await TakenAsync(rows, cancel);
-        var lists = await TextsAsync(rows, cancel);
-        var beats = await TextsAsync(rows, cancel);
+        var taken = own is null ? 0 : await ReadHeartbeatCountAsync(rows, cancel);
+        var lists = await ReadStringsAsync(rows, cancel);
+        var beats = await ReadStringsAsync(rows, cancel);
         await rows.ReadAsync(cancel);
         var isNew = lists.Count == 0 && rows.GetBoolean(0);
-        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadBeat)], isNew, taken);
+        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadHeartbeat)], isNew, taken);
     }
 
-    private static async Task<long> TakenAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    private static async Task<long> ReadHeartbeatCountAsync(NpgsqlDataReader rows, CancellationToken cancel)
     {
         // Skip the result of set_config.
         await rows.NextResultAsync(cancel);
@@ -97,7 +97,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         return taken;
     }
 
-    private static async Task<List<string>> TextsAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    private static async Task<List<string>> ReadStringsAsync(NpgsqlDataReader rows, CancellationToken cancel)
     {
         var texts = new List<string>();
         while (await rows.ReadAsync(cancel)) texts.Add(rows.GetString(0));

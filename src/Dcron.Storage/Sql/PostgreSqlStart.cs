@@ -17,37 +17,37 @@ public static class PostgreSqlStart
     /// <summary>Sets a default application name, so that <see cref="AbandonedTransactions"/> can distinguish Dcron's sessions from users' and backups'.</summary>
     public static StorageOptions WithNamedSessions(StorageOptions config)
     {
-        foreach (var (section, _) in PluginsOf(config)) config = With(config, $"{section}.connection-string", Named(ConnectionOf(config, section)));
-        return config with { Journal = Named(config.Journal), History = Named(config.History) };
+        foreach (var (section, _) in GetPostgreSqlPlugins(config)) config = WithSetting(config, $"{section}.connection-string", WithApplicationName(GetConnectionString(config, section)));
+        return config with { Journal = WithApplicationName(config.Journal), History = WithApplicationName(config.History) };
     }
 
     /// <summary>Disables the plugins' auto-initialization if their tables exist. It takes a table lock, which waits for backups and open transactions, and meanwhile blocks all of the scheduler's writes.</summary>
-    public static async Task<StorageOptions> WithTablesLeftAloneAsync(StorageOptions config, CancellationToken cancel)
+    public static async Task<StorageOptions> SkipExistingTableCreationAsync(StorageOptions config, CancellationToken cancel)
     {
-        foreach (var (section, table) in PluginsOf(config))
+        foreach (var (section, table) in GetPostgreSqlPlugins(config))
         {
             var hasOwnTables = config.Hocon.HasPath($"{section}.table-mapping") || config.Hocon.HasPath($"{section}.default");
-            if (!hasOwnTables && await HasAsync(ConnectionOf(config, section), table, cancel)) config = With(config, $"{section}.auto-initialize", "off");
+            if (!hasOwnTables && await TableExistsAsync(GetConnectionString(config, section), table, cancel)) config = WithSetting(config, $"{section}.auto-initialize", "off");
         }
 
         return config;
     }
 
-    private static IEnumerable<(string Section, string Table)> PluginsOf(StorageOptions config) => Plugins.Where(plugin =>
+    private static IEnumerable<(string Section, string Table)> GetPostgreSqlPlugins(StorageOptions config) => Plugins.Where(plugin =>
         config.IsScheduler && config.Journal is not null
         && config.Hocon.GetString($"{plugin.Section}.provider-name", "").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal));
 
-    private static string ConnectionOf(StorageOptions config, string section) => config.Hocon.GetString($"{section}.connection-string");
+    private static string GetConnectionString(StorageOptions config, string section) => config.Hocon.GetString($"{section}.connection-string");
 
-    private static SqlStore? Named(SqlStore? store) =>
-        store is { IsPostgreSql: true } ? store with { ConnectionString = Named(store.ConnectionString) } : store;
+    private static SqlStore? WithApplicationName(SqlStore? store) =>
+        store is { IsPostgreSql: true } ? store with { ConnectionString = WithApplicationName(store.ConnectionString) } : store;
 
-    private static string Named(string connectionString) => $"Application Name={ApplicationName};{connectionString}";
+    private static string WithApplicationName(string connectionString) => $"Application Name={ApplicationName};{connectionString}";
 
-    private static StorageOptions With(StorageOptions config, string key, string value) =>
+    private static StorageOptions WithSetting(StorageOptions config, string key, string value) =>
         config with { Hocon = ConfigurationFactory.ParseString($"{key} = {JsonSerializer.Serialize(value)}").WithFallback(config.Hocon) };
 
-    private static async Task<bool> HasAsync(string connectionString, string table, CancellationToken cancel)
+    private static async Task<bool> TableExistsAsync(string connectionString, string table, CancellationToken cancel)
     {
         try
         {

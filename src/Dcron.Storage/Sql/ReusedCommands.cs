@@ -9,11 +9,11 @@ internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
 
     public Task<List<T>> QueryAsync<T>(
         string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        Command(sql, parameters).RowsAsync(read, cancel);
+        GetOrCreateCommand(sql, parameters).ReadRowsAsync(read, cancel);
 
     /// <summary>Returns the number of rows that the statement changed.</summary>
     public Task<int> ExecuteAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
-        Command(sql, parameters).ExecuteNonQueryAsync(cancel);
+        GetOrCreateCommand(sql, parameters).ExecuteNonQueryAsync(cancel);
 
     public void Dispose()
     {
@@ -21,9 +21,9 @@ internal sealed class ReusedCommands(DbTransaction transaction) : IDisposable
     }
 
     // Does not call Prepare: prepared statements belong to a PostgreSQL session, which PgBouncer swaps between transactions.
-    private DbCommand Command(string sql, (string Name, object Value)[] parameters)
+    private DbCommand GetOrCreateCommand(string sql, (string Name, object Value)[] parameters)
     {
-        if (!commands.TryGetValue(sql, out var command)) return commands[sql] = transaction.Command(sql, parameters);
+        if (!commands.TryGetValue(sql, out var command)) return commands[sql] = transaction.BuildCommand(sql, parameters);
         foreach (var (name, value) in parameters) command.Parameters[name].Value = value;
         return command;
     }

@@ -18,15 +18,15 @@ internal sealed class SqlAuditStore : IAuditStore
     private const string Insert = "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
 
     private readonly DbDataSource source;
-    private readonly string where;
-    private readonly string create;
-    private volatile bool isMade;
+    private readonly string location;
+    private readonly string createTableSql;
+    private volatile bool isTableCreated;
 
-    private SqlAuditStore(DbDataSource source, string where, string first, string textType)
+    private SqlAuditStore(DbDataSource source, string where, string setupSql, string textType)
     {
-        (this.source, this.where) = (source, where);
-        create = $"""
-            {first};
+        (this.source, this.location) = (source, where);
+        createTableSql = $"""
+            {setupSql};
             CREATE TABLE IF NOT EXISTS dcron_audit (id {textType} NOT NULL PRIMARY KEY, thing {textType} NOT NULL, entry text NOT NULL);
             CREATE INDEX IF NOT EXISTS dcron_audit_thing ON dcron_audit (thing, id)
             """;
@@ -61,7 +61,7 @@ internal sealed class SqlAuditStore : IAuditStore
     public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel)
     {
         var sql = $"SELECT entry FROM dcron_audit WHERE id < @before {(thing is null ? "" : "AND thing = @thing")} ORDER BY id DESC LIMIT @limit";
-        (string, object)[] values = [("before", before ?? "~"), ("thing", StoredText.Of(thing ?? "")), ("limit", limit)];
+        (string, object)[] values = [("before", before ?? "~"), ("thing", StoredText.Sanitize(thing ?? "")), ("limit", limit)];
         List<string> found = [];
         await InTransactionAsync(async transaction => found = await transaction.QueryAsync(sql, row => row.GetString(0), cancel, values), cancel);
         return found.ConvertAll(AuditJson.Read);
@@ -71,7 +71,7 @@ internal sealed class SqlAuditStore : IAuditStore
     public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
     {
         const string some = "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";
-        var id = AuditEntry.IdFrom(before);
+        var id = AuditEntry.GetIdPrefix(before);
         for (var more = true; more;)
             await InTransactionAsync(async transaction => more = (await transaction.QueryAsync(some, _ => 1, cancel, ("id", id))).Count > 0, cancel);
     }
@@ -92,16 +92,16 @@ internal sealed class SqlAuditStore : IAuditStore
         {
             await using var connection = await source.OpenConnectionAsync(cancel);
             if (connection is SqliteConnection) await RunAsync(connection, "PRAGMA synchronous = FULL", cancel);
-            if (!isMade) await RunAsync(connection, create, cancel);
-            isMade = true;
+            if (!isTableCreated) await RunAsync(connection, createTableSql, cancel);
+            isTableCreated = true;
             await using var transaction = await connection.BeginTransactionAsync(cancel);
             await work(transaction);
             await transaction.CommitAsync(cancel);
         }
         catch (Exception fault) when (fault is DbException or SocketException or TimeoutException)
         {
-            isMade = false;
-            throw new StoreUnavailableException($"The audit log in {where} failed: {fault.Message}", fault);
+            isTableCreated = false;
+            throw new StoreUnavailableException($"The audit log in {location} failed: {fault.Message}", fault);
         }
     }
 

@@ -20,13 +20,13 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     private SqlExecutionStore(HistoryDatabase database, long maxBytes)
     {
-        var packs = new SqlPackStore(database, maxBytes > 0 ? HistoryLimit.InSql(maxBytes) : null);
+        var packs = new SqlPackStore(database, maxBytes > 0 ? HistoryLimit.ForSql(maxBytes) : null);
         (this.database, Packs) = (database, packs);
         if (packs.Limit is { } limit) eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
     }
 
     /// <summary>Opens <c>history.db</c> in an existing directory.</summary>
-    /// <param name="maxBytes">The size limit that <see cref="TidyAsync"/> enforces, or 0 for no limit.</param>
+    /// <param name="maxBytes">The size limit that <see cref="RunMaintenanceAsync"/> enforces, or 0 for no limit.</param>
     public static SqlExecutionStore OnSqlite(string dataDir, long maxBytes = 0) => new(new SqliteHistory(dataDir), maxBytes);
 
     /// <exception cref="StoreUnavailableException">The connection string is invalid.</exception>
@@ -50,8 +50,8 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
-        var attemptRows = Sorted(attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better))), AttemptRow.CompareKeys);
-        var skipRows = Sorted(skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())), SkipRow.CompareKeys);
+        var attemptRows = Sorted(attempts.GroupBy(a => a.Id).Select(g => AttemptRow.From(g.Aggregate(Evidence.ChooseBetter))), AttemptRow.CompareKeys);
+        var skipRows = Sorted(skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.From(g.Last())), SkipRow.CompareKeys);
         await database.WriteRowsAsync(async transaction =>
         {
             if (attemptRows.Count > 0) await database.UpsertAsync(transaction, attemptRows, cancel);
@@ -60,7 +60,7 @@ public sealed partial class SqlExecutionStore : IRowStore
         }, cancel);
 
         // Count after the commit, so that a concurrent measurement that misses these rows cannot reset their count.
-        eviction?.Wrote(attemptRows.Sum(SqlHistorySizes.Of) + skipRows.Sum(SqlHistorySizes.Of));
+        eviction?.AddWrittenBytes(attemptRows.Sum(SqlHistorySizes.Estimate) + skipRows.Sum(SqlHistorySizes.Estimate));
     }
 
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
@@ -68,7 +68,7 @@ public sealed partial class SqlExecutionStore : IRowStore
         var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
         return database.ReadAsync(async db =>
         {
-            var keys = await Behind(Attempts(db, job), behind)
+            var keys = await AfterCursor(Attempts(db, job), behind)
                 .Select(a => new { a.Due, a.Suffix }).Distinct()
                 .OrderByDescending(k => k.Due).ThenByDescending(k => k.Suffix)
                 .Take(limit + 1).ToListAsync(cancel);
@@ -79,7 +79,7 @@ public sealed partial class SqlExecutionStore : IRowStore
             var rows = await WithoutOutput(Attempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest)).ToListAsync(cancel);
 
             var items = AttemptRow.Group(rows.Where(r => shown.Contains((r.Due, r.Suffix)))).Reverse().ToImmutableArray();
-            return new Page<RecordedExecution>(items, keys.Count > limit ? ExecutionCursor.Behind(items[^1].Id).ToString() : null);
+            return new Page<RecordedExecution>(items, keys.Count > limit ? ExecutionCursor.After(items[^1].Id).ToString() : null);
         }, cancel);
     }
 
@@ -130,20 +130,20 @@ public sealed partial class SqlExecutionStore : IRowStore
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
         database.WriteManyAsync(sql => HistoryTrimming.TrimOlderAsync(sql, before, most, cancel), cancel);
 
-    public string LowSpace => database.LowSpace;
+    public string LowSpaceWarning => database.LowSpace;
 
     public HistoryEviction? LastEviction => eviction?.Last;
 
-    public async Task TidyAsync(CancellationToken cancel)
+    public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
         try
         {
-            if (eviction is not null) await eviction.StayBelowAsync(cancel);
+            if (eviction is not null) await eviction.EnforceLimitAsync(cancel);
         }
         finally
         {
             // Also after a failure, which a full disk may have caused.
-            await database.TidyAsync(cancel);
+            await database.MaintainAsync(cancel);
         }
     }
 
@@ -160,7 +160,7 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     private static IQueryable<AttemptRow> Attempts(DataConnection db, JobId job) => db.GetTable<AttemptRow>().Where(a => a.Job == job.Value);
 
-    private static IQueryable<AttemptRow> Behind(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
+    private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
     {
         if (cursor is not { } behind) return attempts;
         var (due, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Suffix);

@@ -7,7 +7,7 @@ namespace Dcron.Storage.Sql;
 internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore packs, HistoryLimit limit, TimeProvider clock)
 {
     // The budget of one transaction, which blocks SQLite's writes: 8 MiB of output, 1,000 small rows or 64 jobs.
-    private const long BytesPerStep = 8L << 20, LeastRowCost = 8L << 10, StatementCost = 128L << 10;
+    private const long BytesPerStep = 8L << 20, MinRowCost = 8L << 10, StatementCost = 128L << 10;
 
     // Starts at the limit to force a measurement after startup.
     private long unmeasured = limit.Bytes;
@@ -18,38 +18,38 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
 
     public HistoryEviction? Last { get; private set; }
 
-    public void Wrote(long bytes) => Interlocked.Add(ref unmeasured, bytes);
+    public void AddWrittenBytes(long bytes) => Interlocked.Add(ref unmeasured, bytes);
 
     /// <summary>Measures the history if it may have grown by the limit's slack, and evicts if it is too large.</summary>
-    public async Task StayBelowAsync(CancellationToken cancel)
+    public async Task EnforceLimitAsync(CancellationToken cancel)
     {
-        await packs.ExcessAsync(cancel);
+        await packs.FindEvictionCutoffAsync(cancel);
         var (written, packed) = (Interlocked.Read(ref unmeasured), packs.Bytes);
         if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack) return;
 
         var (jobs, room) = (await SqlHistorySizes.MeasureAsync(database, limit, cancel), limit.Bytes - packed);
         if (jobs.Sum(job => job.Bytes) > room) await EvictAsync(jobs, room - limit.Slack, cancel);
-        Wrote(-written);
+        AddWrittenBytes(-written);
         packedWhenMeasured = packed;
     }
 
     private async Task EvictAsync(List<JobSize> jobs, long keep, CancellationToken cancel)
     {
         var entries = jobs.ConvertAll(job => job.NewestFirst());
-        var losers = jobs.Zip(entries, HistoryShares.Plan(entries, keep))
+        var oversized = jobs.Zip(entries, HistoryShares.Plan(entries, keep))
             .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third)).Where(each => each.Cut.Bytes < each.Job.Bytes).ToList();
-        string[] names = [.. losers.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name)];
+        string[] names = [.. oversized.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name)];
 
         // Jobs are in key order, the same order in which writes and trimming take their locks.
-        var changes = new Queue<(Change Apply, long RowCost)>(losers.SelectMany(each => ChangesOf(each.Job, each.Entries, each.Cut)));
+        var changes = new Queue<(Change Apply, long RowCost)>(oversized.SelectMany(each => PlanChanges(each.Job, each.Entries, each.Cut)));
         while (changes.Count > 0)
         {
-            await database.WriteManyAsync(sql => StepAsync(sql, changes, cancel), cancel);
-            Last = HistoryEviction.OfJobs(clock.GetUtcNow(), limit, names);
+            await database.WriteManyAsync(sql => ApplyBatchAsync(sql, changes, cancel), cancel);
+            Last = HistoryEviction.ForJobs(clock.GetUtcNow(), limit, names);
         }
     }
 
-    private static async Task<bool> StepAsync(ReusedCommands sql, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
+    private static async Task<bool> ApplyBatchAsync(ReusedCommands sql, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
     {
         for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change);)
         {
@@ -62,15 +62,15 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
         return true;
     }
 
-    private IEnumerable<(Change Apply, long RowCost)> ChangesOf(JobSize job, HistoryEntry[] entries, HistoryCut cut)
+    private IEnumerable<(Change Apply, long RowCost)> PlanChanges(JobSize job, HistoryEntry[] entries, HistoryCut cut)
     {
-        var rowCost = Math.Max(LeastRowCost, job.Largest);
+        var rowCost = Math.Max(MinRowCost, job.Largest);
         if (Newest(cut.Records.., entry => entry.IsRun) is { } run)
-            yield return ((sql, most, cancel) => HistoryTrimming.AttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel), rowCost);
+            yield return ((sql, most, cancel) => HistoryTrimming.DeleteAttemptsThroughAsync(sql, job.Name, run / 1000, most, cancel), rowCost);
         if (Newest(cut.Outputs..cut.Records, entry => entry.OutputBytes > 0) is { } output)
             yield return (RemoveOutput(job.Name, job.OldestOutput / 1000, output / 1000), rowCost);
         if (Newest(cut.Records.., entry => !entry.IsRun) is { } skip)
-            yield return ((sql, most, cancel) => HistoryTrimming.SkipsThroughAsync(sql, job.Name, skip, most, cancel), LeastRowCost);
+            yield return ((sql, most, cancel) => HistoryTrimming.DeleteSkipsThroughAsync(sql, job.Name, skip, most, cancel), MinRowCost);
 
         long? Newest(Range range, Func<HistoryEntry, bool> matches) => entries[range].Where(matches).Max(entry => (long?)entry.Due);
     }
@@ -79,7 +79,7 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
     private Change RemoveOutput(string job, long from, long through) => async (sql, most, cancel) =>
     {
         const string key = "job, due, suffix, node, number";
-        var hasOutput = $"octet_length(output) > {limit.OutputRemoved.Length}";
+        var hasOutput = $"octet_length(output) > {limit.OutputRemovedNote.Length}";
 
         // The outer condition is checked again after waiting for another node, so that a row's output_cut grows only once.
         var which = $"""
@@ -87,8 +87,8 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
               SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
             """;
         var changed = await sql.QueryAsync(
-            $"{database.ReplaceOutput(which)} RETURNING due", r => r.GetInt64(0), cancel,
-            ("job", job), ("from", from), ("through", through), ("most", most), ("output", limit.OutputRemoved));
+            $"{database.ReplaceOutputSql(which)} RETURNING due", r => r.GetInt64(0), cancel,
+            ("job", job), ("from", from), ("through", through), ("most", most), ("output", limit.OutputRemovedNote));
         if (changed.Count > 0) from = changed.Max();
         return changed.Count;
     };

@@ -45,17 +45,17 @@ internal static class SqlHistorySizes
     // Sorts after every job name.
     private const string LastName = "\uffff";
 
-    public static long Of(AttemptRow row) =>
+    public static long Estimate(AttemptRow row) =>
         RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix) + Bytes(row.Node))) + Bytes(row.Reason) + Bytes(row.Request) + Bytes(row.Output);
 
-    public static long Of(SkipRow row) => RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
+    public static long Estimate(SkipRow row) => RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
 
     /// <summary>Reads the sizes of all rows, without locking any.</summary>
     /// <returns>The jobs in key order.</returns>
     public static async Task<List<JobSize>> MeasureAsync(HistoryDatabase database, HistoryLimit limit, CancellationToken cancel)
     {
         // Removing an output saves only its length beyond the placeholder's.
-        var removable = $"CASE WHEN octet_length(output) > {limit.OutputRemoved.Length} THEN octet_length(output) - {limit.OutputRemoved.Length} ELSE 0 END";
+        var removable = $"CASE WHEN octet_length(output) > {limit.OutputRemovedNote.Length} THEN octet_length(output) - {limit.OutputRemovedNote.Length} ELSE 0 END";
         var key = $"{RowOverhead} + {KeyCopies} * (octet_length(job) + octet_length(suffix))";
         var attempt = $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
         var skip = $"{key} + octet_length(reason) + octet_length(schedule)";

@@ -8,15 +8,15 @@ namespace Dcron.Storage.Sql;
 /// <summary>Stores packs as rows of <c>dcron_packs</c>, and the horizon (the latest packed due time) in <c>dcron_horizon</c>.</summary>
 internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit = null) : IPackStore
 {
-    private const int FirstPage = 4;
-    private const int LargestPage = 128;
-    private const int PerStatement = 64;
+    private const int InitialPageSize = 4;
+    private const int MaxPageSize = 128;
+    private const int PacksPerStatement = 64;
     private const int RowOverhead = 100;
 
     // Packs are measured again when they may have grown by a hundredth of the limit.
     private const int MeasurementsPerLimit = 100;
 
-    private const string Page =
+    private const string PageSql =
         """
         SELECT first_due, last_due, id, version, data FROM dcron_packs
         WHERE shelf = @shelf AND last_due >= @from AND last_due <= @last AND (last_due < @last OR id < @id) AND first_due <= @through
@@ -35,7 +35,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     public async Task<long?> HorizonAsync(CancellationToken cancel) =>
         await database.QueryAsync("SELECT due FROM dcron_horizon", r => r.GetInt64(0), cancel) is [var due] ? due : null;
 
-    public Task ExtendAsync(long horizon, CancellationToken cancel) => database.WriteAsync(async transaction =>
+    public Task ExtendHorizonAsync(long horizon, CancellationToken cancel) => database.WriteAsync(async transaction =>
     {
         await HistorySchema.MarkPackedAsync(transaction, cancel);
         await transaction.ExecuteAsync(
@@ -47,10 +47,10 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
         var (last, id) = (Pack.SliceEnd(through), long.MaxValue);
-        for (var most = shelf == Shelves.Log ? LargestPage : FirstPage; ; most = Math.Min(4 * most, LargestPage))
+        for (var most = shelf == Shelves.Log ? MaxPageSize : InitialPageSize; ; most = Math.Min(4 * most, MaxPageSize))
         {
             var page = await database.QueryAsync(
-                Page, r => new Pack(shelf, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4)) { Version = r.GetInt64(3) }, cancel,
+                PageSql, r => new Pack(shelf, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4)) { Version = r.GetInt64(3) }, cancel,
                 ("shelf", shelf), ("from", from), ("through", through), ("last", last), ("id", id), ("most", most));
             foreach (var pack in page) yield return pack;
             if (page.Count < most) yield break;
@@ -61,7 +61,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
     public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => database.WriteAsync(async transaction =>
     {
         if (old.Count > 0 && !await TryDeleteAsync(transaction, old, cancel)) return false;
-        foreach (var some in fresh.Chunk(PerStatement))
+        foreach (var some in fresh.Chunk(PacksPerStatement))
         {
             var values = string.Join(", ", some.Select((p, i) => $"({p.Shelf}, {p.Last}, {p.Id}, {p.First}, {p.Version + 1}, @d{i})"));
             await transaction.ExecuteAsync(
@@ -73,7 +73,7 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
         return true;
     }, cancel);
 
-    public async Task<long?> ExcessAsync(CancellationToken cancel)
+    public async Task<long?> FindEvictionCutoffAsync(CancellationToken cancel)
     {
         var written = Interlocked.Read(ref unmeasured);
         if (limit is null || (excess is null && written <= limit.Bytes / MeasurementsPerLimit)) return null;
@@ -81,8 +81,8 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
             $"SELECT last_due, sum({RowOverhead} + octet_length(data)) FROM dcron_packs WHERE shelf <= {Shelves.Log} GROUP BY last_due",
             r => (Due: r.GetInt64(0), Bytes: r.GetInt64(1)), cancel);
         Interlocked.Add(ref unmeasured, -written);
-        Bytes = Math.Min(limit.ForPacks, sizes.Sum(size => size.Bytes));
-        return excess = limit.PackExcess(sizes.ToDictionary());
+        Bytes = Math.Min(limit.MaxPackBytes, sizes.Sum(size => size.Bytes));
+        return excess = limit.FindPackEvictionCutoff(sizes.ToDictionary());
     }
 
     private static long SizeOf(IReadOnlyList<Pack> packs) => packs.Sum(pack => (long)RowOverhead + pack.Data.Length);

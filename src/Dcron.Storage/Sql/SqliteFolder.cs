@@ -14,18 +14,18 @@ public sealed class SqliteFolder(string dataDir)
     public string Journal { get; } = Path.Combine(dataDir, "journal.db");
 
     /// <summary>A marker file that names the store to which the data was migrated.</summary>
-    public string Moved { get; } = Path.Combine(dataDir, "journal.db.moved");
+    public string MovedMarker { get; } = Path.Combine(dataDir, "journal.db.moved");
 
     /// <summary>A marker file for a lost journal. The user deletes it after restoring the jobs.</summary>
-    private string Lost { get; } = Path.Combine(dataDir, "journal.db.lost");
+    private string LostMarker { get; } = Path.Combine(dataDir, "journal.db.lost");
 
     // When a running node opens a further connection to a deleted journal, SQLite creates an empty file.
     private bool HasJournal => new FileInfo(Journal) is { Exists: true, Length: > 0 };
 
-    public string? MovedTo => File.Exists(Moved) && File.Exists(Journal) ? File.ReadAllText(Moved).Trim() : null;
+    public string? MovedTo => File.Exists(MovedMarker) && File.Exists(Journal) ? File.ReadAllText(MovedMarker).Trim() : null;
 
     /// <summary>A warning about SQLite jobs that were not migrated, or null if there is no such journal.</summary>
-    public string? LeftBehind => File.Exists(Journal) && MovedTo is null
+    public string? UnmigratedJournalWarning => File.Exists(Journal) && MovedTo is null
         ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
         : null;
 
@@ -33,28 +33,28 @@ public sealed class SqliteFolder(string dataDir)
     public static void CheckStart(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
-        if (config.Etcd?.Managed is not null && folder.LeftBehind is { } left) throw new StartException(NodeExitCode.Configuration, left);
+        if (config.Etcd?.Managed is not null && folder.UnmigratedJournalWarning is { } left) throw new StartException(NodeExitCode.Configuration, left);
         if (!IsUsedBy(config) || folder.MovedTo is not { } target) return;
         throw new StartException(
             NodeExitCode.Configuration,
             $"This node was migrated to {target}, but its settings specify SQLite, so its jobs would run twice. Start it with the settings used for "
-            + $"the copy. To roll back and lose all changes since the copy, delete {folder.Moved}.");
+            + $"the copy. To roll back and lose all changes since the copy, delete {folder.MovedMarker}.");
     }
 
     /// <summary>Call before the journal is created. A history without a journal is the only evidence that the node had jobs.</summary>
-    public static void NoteLoss(StorageOptions config)
+    public static void MarkIfJournalLost(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
         if (!IsUsedBy(config) || folder.HasJournal || !File.Exists(Path.Combine(config.DataDir, SqliteHistory.FileName))) return;
-        PrivateFile.CreateIfMissing(folder.Lost);
+        PrivateFile.CreateIfMissing(folder.LostMarker);
     }
 
     /// <summary>Keeps a connection open while the node runs, so that a store copy can detect it. Null if the node does not use SQLite.</summary>
-    public static IDisposable? Hold(StorageOptions config) =>
+    public static IDisposable? HoldJournalOpen(StorageOptions config) =>
         IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
 
     /// <summary>A node keeps writing to a deleted journal, so only this check can warn before a restart loses the jobs. Null if the node does not use SQLite.</summary>
-    public static StoreHealth? HealthOf(StorageOptions config)
+    public static StoreHealth? CreateHealthCheck(StorageOptions config)
     {
         var folder = new SqliteFolder(config.DataDir);
         return IsUsedBy(config) && File.Exists(folder.Journal) ? new StoreHealth(folder.FindLoss) : null;
@@ -62,7 +62,7 @@ public sealed class SqliteFolder(string dataDir)
 
     /// <summary>Opens the journal exclusively, which locks out any node until the connection is closed.</summary>
     /// <exception cref="StartException">The journal is in use.</exception>
-    public SqliteConnection OpenAlone()
+    public SqliteConnection OpenExclusive()
     {
         try
         {
@@ -84,14 +84,14 @@ public sealed class SqliteFolder(string dataDir)
         var (folder, file) = (new SqliteFolder(config.DataDir), Path.Combine(config.DataDir, SqliteHistory.FileName));
         if (config.History is not { IsSqlite: true } || !File.Exists(file))
             throw new StartException(NodeExitCode.Store, $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set.");
-        using var journal = folder.TryOpenAlone();
+        using var journal = folder.TryOpenExclusive();
         var target = $"{file}.{now.UtcDateTime:yyyyMMdd'T'HHmmss}";
         // Move the database last, so that its write-ahead log is never left next to a new database.
         foreach (var suffix in ((string[])["-wal", "-shm", ""]).Where(suffix => File.Exists(file + suffix))) File.Move(file + suffix, target + suffix);
         return target;
     }
 
-    public void NoteMove(string target) => StoreFolder.Write(Moved, target + "\n");
+    public void MarkMigrated(string target) => StoreFolder.Write(MovedMarker, target + "\n");
 
     private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
 
@@ -99,19 +99,19 @@ public sealed class SqliteFolder(string dataDir)
     {
         if (!HasJournal)
             return Warning("was deleted or moved, so a restart would lose all jobs", "Run 'dcron export --full' now, then restart the node.");
-        return File.Exists(Lost)
-            ? Warning("was missing when the node started, so its earlier jobs are gone", $"Run 'dcron backup restore' or 'dcron import', then delete {Lost}.")
+        return File.Exists(LostMarker)
+            ? Warning("was missing when the node started, so its earlier jobs are gone", $"Run 'dcron backup restore' or 'dcron import', then delete {LostMarker}.")
             : null;
 
         StoreStatus Warning(string what, string remedy) => new($"{Journal} {what}", IsHealthy: false, IsCritical: false, remedy);
     }
 
     // A missing or corrupt journal needs no lock, because no node can run on it.
-    private SqliteConnection? TryOpenAlone()
+    private SqliteConnection? TryOpenExclusive()
     {
         try
         {
-            return OpenAlone();
+            return OpenExclusive();
         }
         catch (SqliteException)
         {
@@ -119,7 +119,7 @@ public sealed class SqliteFolder(string dataDir)
         }
     }
 
-    private SqliteConnection Open(params string[] first)
+    private SqliteConnection Open(params string[] setupStatements)
     {
         var how = new SqliteConnectionStringBuilder { DataSource = Journal, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = 1 };
         var connection = new SqliteConnection(how.ToString());
@@ -127,7 +127,7 @@ public sealed class SqliteFolder(string dataDir)
         {
             connection.Open();
             // Run them separately: in a batch, errors after the first result set are silently ignored.
-            foreach (var statement in first)
+            foreach (var statement in setupStatements)
             {
                 using var command = new SqliteCommand(statement, connection);
                 command.ExecuteNonQuery();

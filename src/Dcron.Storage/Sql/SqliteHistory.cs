@@ -13,7 +13,7 @@ internal sealed class SqliteHistory : HistoryDatabase
     public const string FileName = "history.db";
 
     // Per-connection settings. journal_mode belongs to the file and is set once. Checkpoints run only every 16 MB of log, because each one waits for the disk.
-    private const string OnOpen = "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
+    private const string ConnectionPragmas = "PRAGMA synchronous = FULL; PRAGMA cache_size = -16384; PRAGMA wal_autocheckpoint = 4000; PRAGMA journal_size_limit = 67108864;";
 
     private static readonly IDataProvider Provider = SQLiteTools.GetDataProvider(SQLiteProvider.Microsoft);
 
@@ -30,18 +30,18 @@ internal sealed class SqliteHistory : HistoryDatabase
     }
 
     /// <summary>True for SQLITE_CORRUPT or SQLITE_NOTADB from any SQLite file. Neither a retry nor a restart helps.</summary>
-    public static bool IsDamage(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
+    public static bool IsCorruption(Exception? fault) => fault is SqliteException { SqliteErrorCode: 11 or 26 };
 
-    public override string Where => file;
+    public override string Location => file;
 
     public override string TextType => "text";
 
-    public override bool ReadsThroughOutput => true;
+    public override bool StoresOutputInline => true;
 
-    public override string TextsOfJsonArray(string parameter) => $"json_each({parameter})";
+    public override string JsonArrayTableSql(string parameter) => $"json_each({parameter})";
 
     // An UPDATE would leave each shrunken row alone on its page. Replacing the row frees the page.
-    public override string ReplaceOutput(string condition)
+    public override string ReplaceOutputSql(string condition)
     {
         var values = AttemptColumns.Split(", ").Select(column => column switch
         {
@@ -59,7 +59,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         {
             await connection.OpenAsync(cancel);
             await using var command = connection.CreateCommand();
-            command.CommandText = isWal ? OnOpen : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + OnOpen;
+            command.CommandText = isWal ? ConnectionPragmas : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + ConnectionPragmas;
             await command.ExecuteNonQueryAsync(cancel);
             isWal = true;
             return connection;
@@ -85,16 +85,16 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
-    public override async Task TidyAsync(CancellationToken cancel)
+    public override async Task MaintainAsync(CancellationToken cancel)
     {
         var disk = new DriveInfo(Path.GetDirectoryName(file)!);
-        LowSpace = SqliteSpace.Warning(file, disk.AvailableFreeSpace, disk.TotalSize);
+        LowSpace = SqliteSpace.GetLowSpaceWarning(file, disk.AvailableFreeSpace, disk.TotalSize);
         for (var (isFirst, hasMore) = (true, true); hasMore; isFirst = false)
         {
             await writer.WaitAsync(cancel);
             try
             {
-                hasMore = await ExplainedAsync(async () =>
+                hasMore = await TranslateErrorsAsync(async () =>
                 {
                     await using var connection = await OpenAsync(cancel);
                     return await SqliteSpace.ReclaimAsync(connection, isFirst, cancel);
@@ -111,10 +111,10 @@ internal sealed class SqliteHistory : HistoryDatabase
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) => Task.CompletedTask;
 
     public override Task UpsertAsync(DbTransaction transaction, IReadOnlyList<AttemptRow> attempts, CancellationToken cancel) =>
-        UpsertAsync(transaction, "dcron_attempts", AttemptColumns, OnAttemptConflict, attempts, Values, cancel);
+        UpsertAsync(transaction, "dcron_attempts", AttemptColumns, OnAttemptConflict, attempts, BindRow, cancel);
 
     public override Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel) =>
-        UpsertAsync(transaction, "dcron_skips", SkipColumns, OnSkipConflict, skips, Values, cancel);
+        UpsertAsync(transaction, "dcron_skips", SkipColumns, OnSkipConflict, skips, BindRow, cancel);
 
     public override ValueTask DisposeAsync()
     {
@@ -124,14 +124,14 @@ internal sealed class SqliteHistory : HistoryDatabase
         return ValueTask.CompletedTask;
     }
 
-    protected override DataConnection Linq(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
+    protected override DataConnection CreateDataConnection(DbConnection connection) => new(new DataOptions().UseConnection(Provider, connection, disposeConnection: false));
 
     // SQLITE_TOOBIG, SQLITE_CONSTRAINT, SQLITE_MISMATCH.
-    protected override bool IsRefusal(Exception fault) => fault is SqliteException { SqliteErrorCode: 18 or 19 or 20 };
+    protected override bool IsRejectedValue(Exception fault) => fault is SqliteException { SqliteErrorCode: 18 or 19 or 20 };
 
-    protected override string? Explain(Exception fault) => fault is SqliteException e ? $"The history in {file} {Meaning(e)}" : null;
+    protected override string? Explain(Exception fault) => fault is SqliteException e ? $"The history in {file} {DescribeError(e)}" : null;
 
-    private string Meaning(SqliteException fault) => fault.SqliteErrorCode switch
+    private string DescribeError(SqliteException fault) => fault.SqliteErrorCode switch
     {
         // SQLITE_CANTOPEN, SQLITE_READONLY, SQLITE_PERM
         14 when !Directory.Exists(Path.GetDirectoryName(file)) =>
@@ -166,11 +166,11 @@ internal sealed class SqliteHistory : HistoryDatabase
         return Task.CompletedTask;
     }
 
-    private static SqliteStatement Values(SqliteStatement to, AttemptRow row) => to
+    private static SqliteStatement BindRow(SqliteStatement to, AttemptRow row) => to
         .Bind(row.Job).Bind(row.Due).Bind(row.Suffix).Bind(row.Node).Bind(row.Number).Bind(row.Evidence).Bind(row.Trigger).Bind(row.Revision)
         .Bind(row.Outcome).Bind(row.ExitCode).Bind(row.Reason).Bind(row.Started).Bind(row.Finished).Bind(row.OutputCut).Bind(row.Output)
         .Bind(row.Planned).Bind(row.Request).Bind(row.ToStart).Bind(row.Cpu).Bind(row.PeakMemory);
 
-    private static SqliteStatement Values(SqliteStatement to, SkipRow row) => to
+    private static SqliteStatement BindRow(SqliteStatement to, SkipRow row) => to
         .Bind(row.Job).Bind(row.Through).Bind(row.After).Bind(row.Suffix).Bind(row.Reason).Bind(row.Schedule).Bind(row.TimeZone).Bind(row.At);
 }

@@ -6,7 +6,7 @@ namespace Dcron.Storage.Sql;
 internal static class SqliteSpace
 {
     // Less free space is not worth reclaiming, because it is soon reused.
-    private const long LeastFree = 8L << 20;
+    private const long MinFreeBytes = 8L << 20;
 
     // Each step blocks writes, and the pages that it moves pass through the write-ahead log.
     private const long MaxPerStep = 16L << 20, MaxRewritten = 256L << 20;
@@ -19,7 +19,7 @@ internal static class SqliteSpace
     {
         var pageSize = await RunAsync("PRAGMA page_size");
         var (size, free) = (await RunAsync("PRAGMA page_count") * pageSize, await RunAsync("PRAGMA freelist_count") * pageSize);
-        if (isFirst && free < Math.Max(LeastFree, size / 10)) return false;
+        if (isFirst && free < Math.Max(MinFreeBytes, size / 10)) return false;
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
 
@@ -35,7 +35,7 @@ internal static class SqliteSpace
         // An incremental vacuum frees one page for each row that is read.
         async Task<long> RunAsync(string sql)
         {
-            await using var command = connection.Command(sql, []);
+            await using var command = connection.BuildCommand(sql, []);
             await using var rows = await command.ExecuteReaderAsync(cancel);
             long value = 0;
             while (await rows.ReadAsync(cancel)) value = rows.FieldCount > 0 ? rows.GetInt64(0) : 0;
@@ -44,7 +44,7 @@ internal static class SqliteSpace
     }
 
     /// <summary>Empty if the disk has enough free space.</summary>
-    public static string Warning(string file, long free, long total) => free < Math.Min(total / 10, 1L << 30)
+    public static string GetLowSpaceWarning(string file, long free, long total) => free < Math.Min(total / 10, 1L << 30)
         ? $"The disk of {file} has only {free >> 20} MiB free. Free up space, or lower history.keep or the output of jobs"
         : "";
 }

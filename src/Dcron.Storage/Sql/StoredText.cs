@@ -6,7 +6,7 @@ namespace Dcron.Storage.Sql;
 internal static class StoredText
 {
     /// <summary>Replaces U+0000 with U+2400 (the symbol for null), and unpaired surrogates with U+FFFD.</summary>
-    public static string Of(string text)
+    public static string Sanitize(string text)
     {
         if (text.AsSpan().IndexOfAnyInRange('\uD800', '\uDFFF') < 0) return text.Replace('\0', '\u2400');
 

@@ -10,33 +10,33 @@ namespace Dcron.Ui.Access;
 internal sealed class CircuitCaller(CallerContext access, AuthenticationStateProvider connection) : CircuitHandler
 {
     /// <summary>Invoked when the circuit reconnects with a different identity. The page must then reload.</summary>
-    public Action? Replaced { get; set; }
+    public Action? CallerChanged { get; set; }
 
     /// <summary>Middleware that stores the caller in <c>HttpContext.User</c>, the only part of a request that reaches a circuit's service scope.</summary>
-    public static Task CarryAsync(HttpContext http, RequestDelegate next)
+    public static Task AttachCallerAsync(HttpContext http, RequestDelegate next)
     {
         if (http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
-            && http.RequestServices.GetRequiredService<CallerContext>() is { Caller: { } caller, From: var from })
-            http.User = new ClaimsPrincipal(new Carried(caller, from));
+            && http.RequestServices.GetRequiredService<CallerContext>() is { Caller: { } caller, RemoteAddress: var from })
+            http.User = new ClaimsPrincipal(new CallerIdentity(caller, from));
         return next(http);
     }
 
     public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
-        if (await CarriedAsync() is { } carried) access.Enter(carried.Caller, carried.From, "ui");
+        if (await GetIdentityAsync() is { } carried) access.SetCaller(carried.Caller, carried.From, "ui");
         // OnConnectionUpAsync is too early, because Blazor updates the authentication state only afterwards.
-        connection.AuthenticationStateChanged += state => _ = CompareAsync();
+        connection.AuthenticationStateChanged += state => _ = DetectCallerChangeAsync();
     }
 
-    private async Task CompareAsync()
+    private async Task DetectCallerChangeAsync()
     {
-        var now = (await CarriedAsync())?.Caller ?? Caller.Anybody;
-        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId)) Replaced?.Invoke();
+        var now = (await GetIdentityAsync())?.Caller ?? Caller.Anonymous;
+        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId)) CallerChanged?.Invoke();
     }
 
-    private async Task<Carried?> CarriedAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as Carried;
+    private async Task<CallerIdentity?> GetIdentityAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as CallerIdentity;
 
-    private sealed class Carried(Caller caller, string from) : ClaimsIdentity
+    private sealed class CallerIdentity(Caller caller, string from) : ClaimsIdentity
     {
         public Caller Caller => caller;
 

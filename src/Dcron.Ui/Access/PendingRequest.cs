@@ -11,14 +11,14 @@ internal sealed class PendingRequest
     /// <summary>The last request's error, or null if it succeeded.</summary>
     public string? Problem { get; set; }
 
-    public async Task RunAsync(Func<Task> ask)
+    public async Task RunAsync(Func<Task> send)
     {
         // A second click may arrive before the button is disabled.
         if (IsBusy) return;
         (IsBusy, Problem) = (true, null);
         try
         {
-            await ask();
+            await send();
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {

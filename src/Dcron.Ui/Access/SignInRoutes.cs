@@ -17,101 +17,101 @@ namespace Dcron.Ui.Access;
 
 /// <summary>Sign-in and sign-out endpoints. They use plain pages and forms, so anonymous users get no circuit and any API node can handle any step.</summary>
 internal sealed class SignInRoutes(
-    SignInSettings settings, RequestAuthentication authentication, Sessions sessions, SessionCookie cookie, OwnSite site, IAudit audit, TimeProvider clock)
+    SignInSettings settings, RequestAuthentication authentication, Sessions sessions, SessionCookie cookie, NodeOrigin site, IAudit audit, TimeProvider clock)
 {
     private const int MaxFormBytes = 64 << 10;
     private const string SignInAction = AuditTally.SignIn;
-    private const string NotOurForm = "The request did not come from a form served by this node. Use the form on this page.";
+    private const string CrossSiteFormError = "The request did not come from a form served by this node. Use the form on this page.";
 
     // Separate from the API's counter, so that a script with an old token cannot lock out users at the same address.
     private readonly FailedAttempts failed = new(clock);
 
     public static void Map(WebApplication app)
     {
-        var open = app.MapGroup("").Open().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
-        open.MapGet(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to, string? session) => routes.ShowAsync(http, to, session));
+        var open = app.MapGroup("").WithoutAuthentication().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
+        open.MapGet(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to, string? session) => routes.ShowFormAsync(http, to, session));
         if (!app.Services.GetRequiredService<AccessSettings>().Required) return;
-        open.MapPost(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to) => routes.ByTokenAsync(http, to));
+        open.MapPost(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to) => routes.SignInWithTokenAsync(http, to));
         open.MapPost(SessionCookie.SignOutPath, (SignInRoutes routes, HttpContext http) => routes.SignOutAsync(http));
         if (app.Services.GetRequiredService<SignInSettings>().People is null) return;
         open.MapGet(
             "/sign-in/oidc",
-            (SignInRoutes routes, OidcFlow flow, HttpContext http, string? to, string? group) => routes.ToProviderAsync(http, flow, to, group));
-        open.MapGet(OidcFlow.CallbackPath, (SignInRoutes routes, HttpContext http) => routes.FromProviderAsync(http));
+            (SignInRoutes routes, OidcFlow flow, HttpContext http, string? to, string? group) => routes.RedirectToProviderAsync(http, flow, to, group));
+        open.MapGet(OidcFlow.CallbackPath, (SignInRoutes routes, HttpContext http) => routes.HandleProviderCallbackAsync(http));
     }
 
-    private Task<IResult> ShowAsync(HttpContext http, string? to, string? session) => OrLaterAsync(http, to, async () =>
+    private Task<IResult> ShowFormAsync(HttpContext http, string? to, string? session) => WithErrorPageAsync(http, to, async () =>
     {
         var proof = await authentication.IdentifyAsync(http);
-        if (proof?.Caller is not null) return GoOn(http, to);
+        if (proof?.Caller is not null) return RedirectToTarget(http, to);
         var note = session switch { "ended" => "Your session has ended.", "left" => "You have signed out.", _ => null };
         return Page(http, Status200OK, Form(to) with { Note = note, Problem = http.Connection.ClientCertificate is null ? null : proof?.Refusal });
     });
 
-    private async Task<IResult> ByTokenAsync(HttpContext http, string? to)
+    private async Task<IResult> SignInWithTokenAsync(HttpContext http, string? to)
     {
-        if (!site.HasMade(http.Request) || await TokenOfAsync(http.Request) is not { } text) return Problem(http, Status403Forbidden, to, NotOurForm);
-        return await AttemptAsync(http, to, async () =>
+        if (!site.IsSameOrigin(http.Request) || await ReadFormTokenAsync(http.Request) is not { } text) return ErrorPage(http, Status403Forbidden, to, CrossSiteFormError);
+        return await WithRateLimitAsync(http, to, async () =>
         {
             // Reject session tokens, because a session created from another one would outlive its sign-out.
             var proof = Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
                 ? AuthenticationResult.Refused("This is not an API token. Use a token printed by 'dcron token create' or 'dcrond init'.")
                 : await authentication.CheckTokenAsync(http, text);
-            return proof.Caller is { } caller ? await BeginAsync(http, caller, to) : Refuse(http, to, proof.Refusal!);
+            return proof.Caller is { } caller ? await BeginSessionAsync(http, caller, to) : Refuse(http, to, proof.Refusal!);
         });
     }
 
-    private Task<IResult> ToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) => AttemptAsync(http, to, async () =>
-        await flow.BeginAsync(http, OwnSite.Page(to), group) is { } problem ? Problem(http, Status503ServiceUnavailable, to, problem) : Results.Empty);
+    private Task<IResult> RedirectToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) => WithRateLimitAsync(http, to, async () =>
+        await flow.BeginAsync(http, NodeOrigin.SafeReturnPath(to), group) is { } problem ? ErrorPage(http, Status503ServiceUnavailable, to, problem) : Results.Empty);
 
-    private Task<IResult> FromProviderAsync(HttpContext http) => AttemptAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
+    private Task<IResult> HandleProviderCallbackAsync(HttpContext http) => WithRateLimitAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
     {
-        { Refusal: { } why, To: var to } => Refuse(http, to, why),
-        { Roles: [var only], To: var to } => await BeginAsync(http, only.Caller, to),
-        var several => Page(http, Status200OK, Form(several.To) with { Roles = several.Roles }),
+        { Refusal: { } why, ReturnUrl: var to } => Refuse(http, to, why),
+        { Roles: [var only], ReturnUrl: var to } => await BeginSessionAsync(http, only.Caller, to),
+        var several => Page(http, Status200OK, Form(several.ReturnUrl) with { Roles = several.Roles }),
     });
 
     private async Task<IResult> SignOutAsync(HttpContext http)
     {
-        if (!site.HasMade(http.Request)) return Problem(http, Status403Forbidden, null, NotOurForm);
+        if (!site.IsSameOrigin(http.Request)) return ErrorPage(http, Status403Forbidden, null, CrossSiteFormError);
         cookie.Remove(http);
         try
         {
-            await EndAsync(http);
+            await EndSessionAsync(http);
             return Results.Redirect($"{http.Request.PathBase}{SessionCookie.SignInPath}?session=left");
         }
         catch (SchedulerUnavailableException)
         {
-            const string Half = "You are signed out here, but no scheduler was reachable to end the session. Close your other tabs and revoke it later.";
-            return Problem(http, Status503ServiceUnavailable, null, Half);
+            const string PartialSignOut = "You are signed out here, but no scheduler was reachable to end the session. Close your other tabs and revoke it later.";
+            return ErrorPage(http, Status503ServiceUnavailable, null, PartialSignOut);
         }
     }
 
-    private async Task<IResult> BeginAsync(HttpContext http, Caller caller, string? to)
+    private async Task<IResult> BeginSessionAsync(HttpContext http, Caller caller, string? to)
     {
         // End the previous session, or its open pages would continue with no cookie left to sign them out.
-        await EndAsync(http);
+        await EndSessionAsync(http);
         var session = await sessions.BeginAsync(caller, TokenUse.Web, http.RequestAborted);
-        audit.Note(Entry(http, session.Token.Caller, SignInAction).Ended(AuditOutcome.Done, $"as {caller.Standing}"));
+        audit.RecordEvent(CreateAuditEntry(http, session.Token.Caller, SignInAction).WithOutcome(AuditOutcome.Done, $"as {caller.RoleDescription}"));
         cookie.Set(http, session);
-        return GoOn(http, to);
+        return RedirectToTarget(http, to);
     }
 
-    private async Task EndAsync(HttpContext http)
+    private async Task EndSessionAsync(HttpContext http)
     {
         if (await cookie.AuthenticateAsync(http) is not { Caller: { } caller }) return;
         await sessions.EndAsync(caller, CancellationToken.None);
-        audit.Note(Entry(http, caller, "session.sign-out").Done());
+        audit.RecordEvent(CreateAuditEntry(http, caller, "session.sign-out").AsDone());
     }
 
-    private async Task<IResult> AttemptAsync(HttpContext http, string? to, Func<Task<IResult>> attempt)
+    private async Task<IResult> WithRateLimitAsync(HttpContext http, string? to, Func<Task<IResult>> attempt)
     {
-        if (!failed.IsBlocked(http)) return await OrLaterAsync(http, to, attempt);
+        if (!failed.IsBlocked(http)) return await WithErrorPageAsync(http, to, attempt);
         http.Response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
-        return Refuse(http, to, $"{FailedAttempts.Most} sign-ins from your address have failed. Wait a minute.", Status429TooManyRequests);
+        return Refuse(http, to, $"{FailedAttempts.MaxFailures} sign-ins from your address have failed. Wait a minute.", Status429TooManyRequests);
     }
 
-    private async Task<IResult> OrLaterAsync(HttpContext http, string? to, Func<Task<IResult>> step)
+    private async Task<IResult> WithErrorPageAsync(HttpContext http, string? to, Func<Task<IResult>> step)
     {
         try
         {
@@ -119,7 +119,7 @@ internal sealed class SignInRoutes(
         }
         catch (SchedulerUnavailableException)
         {
-            return Problem(http, Status503ServiceUnavailable, to, "Sign-in is unavailable because no scheduler is reachable. Try again in a moment.");
+            return ErrorPage(http, Status503ServiceUnavailable, to, "Sign-in is unavailable because no scheduler is reachable. Try again in a moment.");
         }
         catch (RefusalException e)
         {
@@ -129,14 +129,14 @@ internal sealed class SignInRoutes(
 
     private IResult Refuse(HttpContext http, string? to, string why, int status = Status403Forbidden)
     {
-        failed.Note(http);
-        audit.Note(Entry(http, null, SignInAction).Ended(AuditOutcome.Denied, why));
-        return Problem(http, status, to, why);
+        failed.RecordFailure(http);
+        audit.RecordEvent(CreateAuditEntry(http, null, SignInAction).WithOutcome(AuditOutcome.Denied, why));
+        return ErrorPage(http, status, to, why);
     }
 
-    private IResult Problem(HttpContext http, int status, string? to, string problem) => Page(http, status, Form(to) with { Problem = problem });
+    private IResult ErrorPage(HttpContext http, int status, string? to, string problem) => Page(http, status, Form(to) with { Problem = problem });
 
-    private SignInForm Form(string? to) => new(OwnSite.Page(to), settings.People?.Title);
+    private SignInForm Form(string? to) => new(NodeOrigin.SafeReturnPath(to), settings.People?.Title);
 
     private static IResult Page(HttpContext http, int status, SignInForm form)
     {
@@ -144,9 +144,9 @@ internal sealed class SignInRoutes(
         return new RazorComponentResult<SignInPage>(new { Form = form }) { StatusCode = status };
     }
 
-    private static IResult GoOn(HttpContext http, string? to) => Results.Redirect(http.Request.PathBase.ToUriComponent() + OwnSite.Page(to));
+    private static IResult RedirectToTarget(HttpContext http, string? to) => Results.Redirect(http.Request.PathBase.ToUriComponent() + NodeOrigin.SafeReturnPath(to));
 
-    private static async Task<string?> TokenOfAsync(HttpRequest request)
+    private static async Task<string?> ReadFormTokenAsync(HttpRequest request)
     {
         if (request.ContentType != "application/x-www-form-urlencoded") return null;
         try
@@ -159,6 +159,6 @@ internal sealed class SignInRoutes(
         }
     }
 
-    private AuditEntry Entry(HttpContext http, Caller? caller, string action) =>
+    private AuditEntry CreateAuditEntry(HttpContext http, Caller? caller, string action) =>
         new AuditEntry(caller.ForAudit(RequestAuthentication.AddressOf(http).ToString(), "ui"), action, "").WithTokenCreator(sessions.CreatorOf(caller));
 }

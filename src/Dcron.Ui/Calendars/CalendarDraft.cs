@@ -30,7 +30,7 @@ public sealed class CalendarDraft
     /// <summary>The labels of the jobs that a blackout applies to, one per line.</summary>
     public string Labels { get; set; } = "";
 
-    public static CalendarDraft Of(CalendarDefinition calendar) => new()
+    public static CalendarDraft From(CalendarDefinition calendar) => new()
     {
         BegunAs = CalendarDocument.ToJson(calendar),
         Description = calendar.Description,
@@ -56,7 +56,7 @@ public sealed class CalendarDraft
     public void Toggle(DayOfWeek day) => _ = Weekly.Remove(day) || Weekly.Add(day);
 
     /// <summary>Returns null if validation fails.</summary>
-    public CalendarDefinition? Read(CalendarId name, out IReadOnlyList<Problem> problems)
+    public CalendarDefinition? ToDefinition(CalendarId name, out IReadOnlyList<Problem> problems)
     {
         var (labels, wrong) = (new JsonObject(), new List<Problem>());
         foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
@@ -68,10 +68,10 @@ public sealed class CalendarDraft
         var document = new JsonObject
         {
             ["description"] = Description,
-            ["timezone"] = Said(Zone),
-            ["dates"] = Some([.. Split(Yearly, ',', ' '), .. Dates.Select(day => $"{day:O}")]),
-            ["weekly"] = Some([.. CalendarDocument.Words(Weekly)]),
-            ["windows"] = Some([.. Windows.Select(ToJson)]),
+            ["timezone"] = TrimToNull(Zone),
+            ["dates"] = ToArrayOrNull([.. Split(Yearly, ',', ' '), .. Dates.Select(day => $"{day:O}")]),
+            ["weekly"] = ToArrayOrNull([.. CalendarDocument.FormatWeekdays(Weekly)]),
+            ["windows"] = ToArrayOrNull([.. Windows.Select(ToJson)]),
             ["blackout"] = IsBlackout,
             ["appliesTo"] = labels.Count == 0 ? null : new JsonObject { ["labels"] = labels },
         };
@@ -81,11 +81,11 @@ public sealed class CalendarDraft
     }
 
     private static JsonObject ToJson(WindowDraft window) =>
-        new() { ["start"] = Said(window.Start), ["duration"] = Said(window.Duration), ["timezone"] = Said(window.Zone) };
+        new() { ["start"] = TrimToNull(window.Start), ["duration"] = TrimToNull(window.Duration), ["timezone"] = TrimToNull(window.Zone) };
 
-    private static string? Said(string text) => text.Trim() is { Length: > 0 } said ? said : null;
+    private static string? TrimToNull(string text) => text.Trim() is { Length: > 0 } said ? said : null;
 
-    private static JsonArray? Some(JsonNode?[] items) => items.Length == 0 ? null : new JsonArray(items);
+    private static JsonArray? ToArrayOrNull(JsonNode?[] items) => items.Length == 0 ? null : new JsonArray(items);
 
     private static string[] Split(string text, params char[] at) => text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 }

@@ -25,8 +25,8 @@ namespace Dcron.Ui.Calendars;
 /// <summary>Shows and edits one year of a calendar. For users who may edit, an unknown name starts a new calendar.</summary>
 public sealed partial class CalendarPage
 {
-    private const string KeptAs = "dcron-calendar";
-    private const int ReadEverySeconds = 3;
+    private const string DraftStorageKey = "dcron-calendar";
+    private const int PollIntervalSeconds = 3;
 
     private readonly PendingRequest request = new();
     private CalendarId id;
@@ -36,10 +36,10 @@ public sealed partial class CalendarPage
     // The last valid version of the draft, or null until the calendar is loaded.
     private CalendarDefinition? shown;
     private IReadOnlyList<Problem> problems = [];
-    private List<JobId> obeying = [];
+    private List<JobId> affectedJobs = [];
     private (string Words, bool IsRefused) import = ("", false);
-    private bool hasAsked;
-    private int beats;
+    private bool hasCheckedSavedDraft;
+    private int ticks;
 
     [Parameter]
     public string Name { get; set; } = "";
@@ -80,12 +80,12 @@ public sealed partial class CalendarPage
 
     private string Zone => shown?.TimeZone ?? Viewer.Zone;
 
-    private CalendarDefinition Begun => stored ?? new CalendarDefinition { Name = id };
+    private CalendarDefinition Baseline => stored ?? new CalendarDefinition { Name = id };
 
-    private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Begun);
+    private bool IsDirty => shown is not null && (problems.Count > 0 || shown != Baseline);
 
     // Polls, because calendar changes are not pushed and an undo can change the displayed calendar.
-    protected override IDisposable? Subscribe() => Ticker.Watch(() => ++beats % ReadEverySeconds == 0 ? ShowAsync() : Task.CompletedTask);
+    protected override IDisposable? Subscribe() => Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask);
 
     protected override async Task RefreshAsync()
     {
@@ -94,7 +94,7 @@ public sealed partial class CalendarPage
         {
             var (asked, before) = (id, stored);
             var found = await FindAsync();
-            if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored)) Begin(found);
+            if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored)) ResetDraft(found);
         });
     }
 
@@ -102,61 +102,61 @@ public sealed partial class CalendarPage
     {
         if (id.Value == Name) return;
         (stored, shown) = (null, null);
-        if (CalendarId.TryOf(Name, out id)) await request.RunAsync(async () => Begin(await FindAsync()));
+        if (CalendarId.TryOf(Name, out id)) await request.RunAsync(async () => ResetDraft(await FindAsync()));
         else request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (hasAsked || shown is null || !MayEdit) return;
-        hasAsked = true;
-        if (await Script.InvokeAsync<JsonElement?>("dcron.kept", KeptAs) is not { ValueKind: JsonValueKind.Object } kept) return;
+        if (hasCheckedSavedDraft || shown is null || !MayEdit) return;
+        hasCheckedSavedDraft = true;
+        if (await Script.InvokeAsync<JsonElement?>("dcron.kept", DraftStorageKey) is not { ValueKind: JsonValueKind.Object } kept) return;
         draft = JsonSerializer.Deserialize<CalendarDraft>(kept.GetProperty("text").GetString()!)!;
-        Check();
+        ValidateDraft();
         StateHasChanged();
     }
 
     private Task<CalendarDefinition?> FindAsync() => Client.FindCalendarAsync(id, CancellationToken.None);
 
-    private void Begin(CalendarDefinition? calendar)
+    private void ResetDraft(CalendarDefinition? calendar)
     {
         stored = calendar;
-        (draft, shown) = (CalendarDraft.Of(Begun), Begun);
-        Check();
+        (draft, shown) = (CalendarDraft.From(Baseline), Baseline);
+        ValidateDraft();
     }
 
-    private void Check()
+    private void ValidateDraft()
     {
         request.Problem = null;
-        shown = draft.Read(id, out problems) ?? shown! with { Dates = [.. draft.Dates] };
-        var alone = CalendarCatalogue.Of(0, [shown]);
-        obeying = [.. Jobs.Current.Jobs.Select(job => job.Definition).Where(job => !alone.AppliedTo(job).IsEmpty).Select(job => job.Name)];
+        shown = draft.ToDefinition(id, out problems) ?? shown! with { Dates = [.. draft.Dates] };
+        var alone = CalendarCatalogue.Create(0, [shown]);
+        affectedJobs = [.. Jobs.Current.Jobs.Select(job => job.Definition).Where(job => !alone.GetApplicable(job).IsEmpty).Select(job => job.Name)];
     }
 
-    private void Pick(DateOnly day)
+    private void ToggleDay(DateOnly day)
     {
         draft.Toggle(day);
-        Check();
+        ValidateDraft();
     }
 
-    private void Turn(int years) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("year", Year + years), replace: true);
+    private void ShiftYear(int years) => Navigation.NavigateTo(Navigation.GetUriWithQueryParameter("year", Year + years), replace: true);
 
     private async Task SaveAsync()
     {
         stored = await FindAsync();
-        var (wanted, present) = (shown!, CalendarDocument.ToJson(Begun));
+        var (wanted, present) = (shown!, CalendarDocument.ToJson(Baseline));
         if (problems.Count > 0)
             request.Problem = $"Calendar not saved: {problems[0]}";
         else if (present != draft.BegunAs)
             (draft.BegunAs, request.Problem) = (present, "Someone else changed this calendar. Save again to overwrite their version.");
         else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} saved"))
-            Begin(wanted);
+            ResetDraft(wanted);
     }
 
     private async Task DeleteAsync()
     {
         if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted")) return;
-        Begin(null);
+        ResetDraft(null);
         Navigation.NavigateInScope("calendars");
     }
 
@@ -175,7 +175,7 @@ public sealed partial class CalendarPage
         {
             var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).Days;
             draft.Dates = days.Dates.ToHashSet();
-            Check();
+            ValidateDraft();
             var left = $" Skipped: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
             import = ($"Imported {Wording.Count(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}", false);
         }
@@ -185,7 +185,7 @@ public sealed partial class CalendarPage
         }
     }
 
-    private async Task AskAsync(LocationChangingContext change)
+    private async Task ConfirmLeaveAsync(LocationChangingContext change)
     {
         if (!IsDirty || Navigation.ToAbsoluteUri(change.TargetLocation).AbsolutePath == new Uri(Navigation.Uri).AbsolutePath) return;
         var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes will be lost.", yesText: "Leave", cancelText: "Stay");

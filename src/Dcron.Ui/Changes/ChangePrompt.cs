@@ -9,26 +9,26 @@ namespace Dcron.Ui.Changes;
 /// <summary>Applies a single change after a <see cref="NextDay"/> preview, then shows a snackbar that offers undo.</summary>
 internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
 {
-    private const int OfferedMilliseconds = 20_000;
+    private const int UndoOfferMilliseconds = 20_000;
 
     /// <summary>Previews the change and applies it if the user confirms. Returns whether it was applied.</summary>
-    /// <inheritdoc cref="MakeAsync"/>
+    /// <inheritdoc cref="ApplyAsync"/>
     public async Task<bool> ConfirmAsync(Proposal proposal, string done)
     {
-        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => MakeAsync(proposal, done) } };
+        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => ApplyAsync(proposal, done) } };
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
 
     /// <summary>Applies the change for a form that shows its own <see cref="NextDay"/> preview. Returns the error, or null on success.</summary>
     /// <param name="done">The snackbar's success message, without a final period.</param>
-    public async Task<string?> MakeAsync(Proposal proposal, string done)
+    public async Task<string?> ApplyAsync(Proposal proposal, string done)
     {
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            var change = await service.Make(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "").Ended;
-            request.Problem = await EndAsync(change);
-            if (request.Problem is null) Tell(done, change.Latest, change.CanUndo ? () => UndoAsync(change) : null);
+            var change = await service.Start(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "").Completion;
+            request.Problem = await GetErrorOrRefreshAsync(change);
+            if (request.Problem is null) ShowResult(done, change.LatestProgress, change.CanUndo ? () => UndoAsync(change) : null);
         });
         return request.Problem;
     }
@@ -38,8 +38,8 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            change = await (await undos.UndoAsync(change.Header.Id, CancellationToken.None)).Ended;
-            request.Problem = await EndAsync(change);
+            change = await (await undos.UndoAsync(change.Header.Id, CancellationToken.None)).Completion;
+            request.Problem = await GetErrorOrRefreshAsync(change);
         });
         if (request.Problem is { } why)
         {
@@ -48,24 +48,24 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
             return;
         }
 
-        Tell($"Undone: {change.Title}", change.Latest, undo: null);
+        ShowResult($"Undone: {change.Title}", change.LatestProgress, undo: null);
     }
 
-    private async Task<string?> EndAsync(ChangeSummary change)
+    private async Task<string?> GetErrorOrRefreshAsync(ChangeSummary change)
     {
-        if (change.Latest.Refused is [var refused, ..]) return refused.Text;
-        await cluster.LookAsync();
+        if (change.LatestProgress.Refused is [var refused, ..]) return refused.Text;
+        await cluster.RefreshAsync();
         return null;
     }
 
-    private void Tell(string done, ChangeProgress run, Func<Task>? undo)
+    private void ShowResult(string done, ChangeProgress run, Func<Task>? undo)
     {
-        var but = ChangeWords.Unreached(run);
+        var but = ChangeWords.DescribeUnconfirmedNodes(run);
         snackbar.Add(but is null ? $"{done}." : $"{done}, but {but}.", but is null ? Severity.Success : Severity.Warning, note =>
         {
             if (undo is null) return;
             (note.Action, note.ActionColor, note.ActionVariant) = ("Undo", Color.Inherit, Variant.Outlined);
-            (note.RequireInteraction, note.VisibleStateDuration) = (false, OfferedMilliseconds);
+            (note.RequireInteraction, note.VisibleStateDuration) = (false, UndoOfferMilliseconds);
             note.OnClick = _ => undo();
         });
     }

@@ -9,18 +9,18 @@ internal static class ChangeWords
     /// <param name="change">Null if the run is neither a bulk change nor an undo.</param>
     public static string Summary(ChangeProgress run, ChangeSummary? change)
     {
-        if (change is { IsAboutJobs: false }) return change.State.Capital();
+        if (change is { IsAboutJobs: false }) return change.State.Capitalize();
         var verb = change?.Undoing is null ? "done" : "reverted";
         var partly = run.Refused.Count(remark => remark.IsPartial);
-        return $"{BulkWords.Jobs(run.Done)} {verb}"
+        return $"{BulkWords.JobCount(run.Done)} {verb}"
             + (partly > 0 ? $", {partly:N0} partly {verb}" : "")
             + (run.Answered > run.Done + partly ? $", {run.Answered - run.Done - partly:N0} not {verb}" : "")
             + (run.Count > run.Answered ? $"; {(run.IsOver ? "stopped" : "interrupted")} with {run.Count - run.Answered:N0} remaining" : "");
     }
 
     /// <summary>Null if all nodes have confirmed the change.</summary>
-    public static string? Unreached(ChangeProgress run) =>
+    public static string? DescribeUnconfirmedNodes(ChangeProgress run) =>
         run.Unreached is { Length: > 0 } nodes
-            ? $"{NameList.Some(nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
+            ? $"{NameList.Summarize(nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
             : null;
 }

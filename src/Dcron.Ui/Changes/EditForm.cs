@@ -37,23 +37,23 @@ internal sealed class EditForm
             foreach (var (name, line) in lines.Where(one => !string.IsNullOrWhiteSpace(one.Value))) Add(document, name, line.Trim());
             JobEdit.TryRead(JsonSerializer.SerializeToElement(document), out var edit, out var found);
             problems.AddRange(found);
-            Edit = problems.Count == 0 && edit is { Fields.Length: > 0 } ? edit : null;
+            Edit = problems.Count == 0 && edit is { FieldNames.Length: > 0 } ? edit : null;
         }
     }
 
     /// <summary>Null if the field is valid.</summary>
-    public string? WrongWith(string member) =>
+    public string? ErrorFor(string member) =>
         problems.Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))?.Message;
 
     private void Add(JsonObject document, string member, string line)
     {
-        if (member is "tags" or "labels") (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = Pairs(member, line);
-        else if (member is "owner") document[member] = OwnerText.Read(line);
+        if (member is "tags" or "labels") (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = ParsePairs(member, line);
+        else if (member is "owner") document[member] = OwnerText.Parse(line);
         else if (member is "retries" && int.TryParse(line, out var count)) document[member] = count;
         else document[member] = line;
     }
 
-    private (JsonObject Set, JsonArray Removed) Pairs(string member, string line)
+    private (JsonObject Set, JsonArray Removed) ParsePairs(string member, string line)
     {
         var (set, removed) = (new JsonObject(), new JsonArray());
         foreach (var part in line.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))

@@ -25,16 +25,16 @@ public sealed class ChannelDraft(ManagedChannel? stored)
         set => values[field] = value;
     }
 
-    public bool Has(string field) => ChannelField.Find(field)!.AppliesTo(this["type"]);
+    public bool HasField(string field) => ChannelField.Find(field)!.AppliesTo(this["type"]);
 
     public bool IsStored(string credential) => stored?.Credentials.Contains(credential) == true;
 
-    public string? ProblemOf(string field) =>
+    public string? ErrorFor(string field) =>
         Problems.FirstOrDefault(problem => problem.Field == field || problem.Field.StartsWith(field + "[", StringComparison.Ordinal))?.Message;
 
     public void Toggle(string field, string item)
     {
-        var items = ChannelField.Items(this[field]);
+        var items = ChannelField.SplitItems(this[field]);
         this[field] = string.Join('\n', items.Contains(item) ? items.Remove(item) : items.Add(item));
     }
 
@@ -44,7 +44,7 @@ public sealed class ChannelDraft(ManagedChannel? stored)
         var entered = ChannelField.NoValues.AddRange(
             from field in ChannelField.All
             let value = this[field.Name].Trim()
-            where Has(field.Name) && (value.Length > 0 || Removed.Contains(field.Name))
+            where HasField(field.Name) && (value.Length > 0 || Removed.Contains(field.Name))
             select KeyValuePair.Create(field.Name, value));
         var read = ChannelDocument.Read(ChannelDocument.Write(entered), out var problems);
         Problems = problems;

@@ -9,13 +9,13 @@ namespace Dcron.Ui.Charts;
 internal static class BarPaths
 {
     // Keeps one failure among a thousand executions visible.
-    private const double Least = 3;
+    private const double MinHeight = 3;
 
     // Stacking order from the bottom up.
     private static readonly Outcome[] Order = [Outcome.Succeeded, Outcome.Skipped, Outcome.Cancelled, Outcome.Lost, Outcome.TimedOut, Outcome.Failed];
 
-    /// <param name="most">The count that a full-height bar represents.</param>
-    public static IEnumerable<(string Kind, string Path)> Of(IReadOnlyList<TimelineStep> steps, int most)
+    /// <param name="maxCount">The count that a full-height bar represents.</param>
+    public static IEnumerable<(string Kind, string Path)> Build(IReadOnlyList<TimelineStep> steps, int maxCount)
     {
         var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
         for (var i = 0; i < steps.Count; i++)
@@ -30,7 +30,7 @@ internal static class BarPaths
 
         void Add(string kind, int place, int count, ref double ground)
         {
-            var height = Math.Min(ground, Math.Max(Least, 100.0 * count / most));
+            var height = Math.Min(ground, Math.Max(MinHeight, 100.0 * count / maxCount));
             if (!paths.TryGetValue(kind, out var path)) paths[kind] = path = new StringBuilder();
             path.Append(CultureInfo.InvariantCulture, $"M{place + .12:0.##} {ground - height:0.##}h.76v{height:0.##}h-.76z");
             ground -= height;

@@ -9,8 +9,8 @@ namespace Dcron.Ui.Charts;
 /// <summary>Renders again only when the steps change, not whenever the parent does.</summary>
 public sealed partial class Bars
 {
-    private (TimelineStep First, TimelineStep Last, int Count)? drawn;
-    private int most;
+    private (TimelineStep First, TimelineStep Last, int Count)? lastRendered;
+    private int maxCount;
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
@@ -37,7 +37,7 @@ public sealed partial class Bars
 
     private TimeSpan Length => Width * Steps.Count;
 
-    private string? NowAt => Clock.GetUtcNow() is var now && now > From && now < From + Length ? Percent(now) : null;
+    private string? NowPosition => Clock.GetUtcNow() is var now && now > From && now < From + Length ? Percent(now) : null;
 
     private IEnumerable<(string Left, string Words)> Labels
     {
@@ -51,16 +51,16 @@ public sealed partial class Bars
         }
     }
 
-    protected override void OnParametersSet() => most = BarPaths.Max(Steps);
+    protected override void OnParametersSet() => maxCount = BarPaths.Max(Steps);
 
     protected override bool ShouldRender()
     {
         // A reload creates new step objects, so compare those instead of the list.
         var current = (First: Steps[0], Last: Steps[^1], Steps.Count);
-        var isUnchanged = drawn is { } before
+        var isUnchanged = lastRendered is { } before
             && ReferenceEquals(before.First, current.First) && ReferenceEquals(before.Last, current.Last) && before.Count == current.Count;
         if (isUnchanged) return false;
-        drawn = current;
+        lastRendered = current;
         return true;
     }
 

@@ -8,16 +8,16 @@ namespace Dcron.Ui.Charts;
 internal static class HeatPaths
 {
     public const int Columns = 60;
-    private const int Depths = 5;
+    private const int ShadeCount = 5;
 
     private const double Height = .84;
 
     // Keeps one failure among a thousand executions visible.
-    private const double Least = .2;
+    private const double MinFailureHeight = .2;
 
-    private static readonly Outcome[] Bad = [Outcome.Failed, Outcome.TimedOut, Outcome.Lost];
+    private static readonly Outcome[] FailureOutcomes = [Outcome.Failed, Outcome.TimedOut, Outcome.Lost];
 
-    public static IEnumerable<(string Kind, string Path)> Of(IReadOnlyList<TimelineStep> minutes)
+    public static IEnumerable<(string Kind, string Path)> Build(IReadOnlyList<TimelineStep> minutes)
     {
         var most = BarPaths.Max(minutes);
         var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
@@ -25,9 +25,9 @@ internal static class HeatPaths
         {
             var (past, count) = (minutes[i].Past, minutes[i].Past.Total + minutes[i].Planned);
             if (count == 0) continue;
-            var failed = Bad.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
-            var red = failed == 0 ? 0 : Math.Max(Least, Height * failed / count);
-            if (red < Height) Add($"{(past.Total > 0 ? "ran" : "planned")} d{Depth(count, most)}", i, 0, Height - red);
+            var failed = FailureOutcomes.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
+            var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, Height * failed / count);
+            if (red < Height) Add($"{(past.Total > 0 ? "ran" : "planned")} d{GetShade(count, most)}", i, 0, Height - red);
             if (red > 0) Add("bad", i, Height - red, red);
         }
 
@@ -41,5 +41,5 @@ internal static class HeatPaths
     }
 
     /// <summary>A shade from 1 to 5 on a logarithmic scale, so that 1, 10 and 100 jobs all look different.</summary>
-    public static int Depth(int count, int most) => Math.Clamp((int)Math.Ceiling(Depths * Math.Log(1 + count) / Math.Log(1 + most)), 1, Depths);
+    public static int GetShade(int count, int most) => Math.Clamp((int)Math.Ceiling(ShadeCount * Math.Log(1 + count) / Math.Log(1 + most)), 1, ShadeCount);
 }

@@ -7,7 +7,7 @@ namespace Dcron.Ui.Charts;
 /// <summary>Caches timeline queries briefly, so that all open pages share the results.</summary>
 internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
 {
-    private static readonly TimeSpan Keep = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan CacheDuration = TimeSpan.FromSeconds(5);
 
     private readonly ConcurrentDictionary<(TimeWindow, JobId?), (Task<TimelineView> View, DateTimeOffset At)> reads = new();
 
@@ -22,7 +22,7 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
             var one = await timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None);
             leftOut += one.JobsLeftOut;
             foreach (var (i, step) in one.Steps.Index())
-                if (step.Past.Total + step.Planned > 0) steps[i] = StepWords.Join(steps[i], step);
+                if (step.Past.Total + step.Planned > 0) steps[i] = StepWords.Merge(steps[i], step);
         }
 
         return new TimelineView(window.Step, [.. steps], leftOut);
@@ -32,7 +32,7 @@ internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
     {
         var now = clock.GetUtcNow();
         foreach (var (key, read) in reads)
-            if (now - read.At > Keep || read.View.IsFaulted) reads.TryRemove(key, out _);
+            if (now - read.At > CacheDuration || read.View.IsFaulted) reads.TryRemove(key, out _);
         return reads.GetOrAdd((window, job), _ => (timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None), now)).View;
     }
 }

@@ -10,10 +10,10 @@ namespace Dcron.Ui.Charts;
 internal static class StepWords
 {
     /// <summary>Formats a step as <c>14:05: 12 succeeded, 1 failed, 3 planned</c>.</summary>
-    public static string Of(TimelineStep step, TimeSpan width, Viewer viewer) =>
-        $"{Times.Clock(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {Counts(step)}";
+    public static string Describe(TimelineStep step, TimeSpan width, Viewer viewer) =>
+        $"{Times.Clock(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {DescribeCounts(step)}";
 
-    public static string Counts(TimelineStep step)
+    public static string DescribeCounts(TimelineStep step)
     {
         var words = step.Past.Outcomes.Select(o => $"{o.Value} {OutcomeWords.Name(o.Key).ToLowerInvariant()}").ToList();
         if (step.Planned > 0) words.Add($"{step.Planned} planned");
@@ -21,9 +21,9 @@ internal static class StepWords
     }
 
     /// <summary>Merges each group of <paramref name="many"/> steps into one, keeping the worst lateness.</summary>
-    public static IReadOnlyList<TimelineStep> Joined(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Join)];
+    public static IReadOnlyList<TimelineStep> MergeEvery(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Merge)];
 
-    public static TimelineStep Join(params TimelineStep[] steps)
+    public static TimelineStep Merge(params TimelineStep[] steps)
     {
         var outcomes = steps.SelectMany(s => s.Past.Outcomes).GroupBy(o => o.Key, o => o.Value).ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
         return new TimelineStep(new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)), steps.Sum(s => s.Planned));

@@ -16,37 +16,37 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     public TimeSpan Length => To - From;
 
     /// <summary>Parses the URL's parameters. Defaults to today, and returns null for an invalid time.</summary>
-    public static TimeWindow? Of(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
+    public static TimeWindow? Parse(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
     {
-        if (minute is not null) return Instant(minute) is { } at ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
-        if (hour is not null) return Instant(hour) is { } from ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
-        if (day is null) return Day(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
-        return DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date) && date.Year is > 1970 and < 9000 ? Day(date, viewer) : null;
+        if (minute is not null) return ParseInstant(minute) is { } at ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
+        if (hour is not null) return ParseInstant(hour) is { } from ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
+        if (day is null) return ForDay(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
+        return DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date) && date.Year is > 1970 and < 9000 ? ForDay(date, viewer) : null;
     }
 
-    public string Address => Date is { } date ? DayAddress(date) : AddressOf(From, Step);
+    public string Address => Date is { } date ? DayAddress(date) : BuildAddress(From, Step);
 
-    public string Before => Date is { } date ? DayAddress(date.AddDays(-1)) : AddressOf(From - Length, Step);
+    public string PreviousAddress => Date is { } date ? DayAddress(date.AddDays(-1)) : BuildAddress(From - Length, Step);
 
-    public string After => Date is { } date ? DayAddress(date.AddDays(1)) : AddressOf(To, Step);
+    public string NextAddress => Date is { } date ? DayAddress(date.AddDays(1)) : BuildAddress(To, Step);
 
     /// <summary>The link that zooms in on a step, down to a window of one minute.</summary>
     public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer)
     {
-        if (width <= TimeSpan.FromMinutes(1)) return "timeline?minute=" + Times.Link(from);
-        return "timeline?hour=" + Times.Link(HourOf(from, viewer));
+        if (width <= TimeSpan.FromMinutes(1)) return "timeline?minute=" + Times.ForUrl(from);
+        return "timeline?hour=" + Times.ForUrl(StartOfHour(from, viewer));
     }
 
     /// <summary>The link from a minute to its hour, or from an hour to its day. Null for a day.</summary>
-    public string? Wider(Viewer viewer)
+    public string? ZoomOutAddress(Viewer viewer)
     {
         if (Date is not null) return null;
-        if (Step < TimeSpan.FromMinutes(1)) return "timeline?hour=" + Times.Link(HourOf(From, viewer));
+        if (Step < TimeSpan.FromMinutes(1)) return "timeline?hour=" + Times.ForUrl(StartOfHour(From, viewer));
         return DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
     }
 
     // Uses the viewer's time zone, because some zones have half-hour offsets.
-    private static DateTimeOffset HourOf(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
+    private static DateTimeOffset StartOfHour(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
 
     public string Title(Viewer viewer)
     {
@@ -56,16 +56,16 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
     }
 
     /// <summary>The running executions that were due in this window, newest first. A null job selects all jobs.</summary>
-    public IReadOnlyList<ExecutionView> RunningIn(JobReadModel picture, JobId? job) =>
-        [.. (job is { } one ? picture.OpenOf(one) : picture.Running.SelectMany(j => j.Open).Concat(picture.Left))
+    public IReadOnlyList<ExecutionView> GetRunningExecutions(JobReadModel readModel, JobId? job) =>
+        [.. (job is { } one ? readModel.GetOpenExecutions(one) : readModel.Running.SelectMany(j => j.Open).Concat(readModel.OpenOfDeletedJobs))
             .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
-            .OrderByDescending(o => o.Id.Due).Select(o => ExecutionViews.Of(o, recorded: null, withOutput: false))];
+            .OrderByDescending(o => o.Id.Due).Select(o => ExecutionViews.MergeWithRecord(o, recorded: null, withOutput: false))];
 
-    private static string AddressOf(DateTimeOffset from, TimeSpan step) => $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.Link(from)}";
+    private static string BuildAddress(DateTimeOffset from, TimeSpan step) => $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.ForUrl(from)}";
 
     private static string DayAddress(DateOnly date) => "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
 
-    private static TimeWindow Day(DateOnly date, Viewer viewer) => new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
+    private static TimeWindow ForDay(DateOnly date, Viewer viewer) => new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
 
     // Some zones start daylight saving time at midnight, so the day begins an hour later.
     private static DateTimeOffset Midnight(DateOnly date, TimeZoneInfo zone)
@@ -76,7 +76,7 @@ internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSp
         return new DateTimeOffset(local, offset).ToUniversalTime();
     }
 
-    private static DateTimeOffset? Instant(string text) =>
+    private static DateTimeOffset? ParseInstant(string text) =>
         DateTimeOffset.TryParseExact(text, "yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var at)
         && at.Year is > 1970 and < 9000 ? at : null;
 }

@@ -23,14 +23,14 @@ public sealed partial class DraftField
 {
     // The text as typed. It is replaced only when the document changes elsewhere, or a comma or '=' would vanish during typing.
     private string text = "";
-    private string? written;
+    private string? lastDocumentText;
 
     // Input that is not yet written to the document.
     private string? pending;
 
-    private readonly EventCallback<ChangeEventArgs> typing;
+    private readonly EventCallback<ChangeEventArgs> onInput;
 
-    public DraftField() => typing = Keystrokes.To(Type);
+    public DraftField() => onInput = Keystrokes.CreateCallback(HandleInput);
 
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
@@ -79,17 +79,17 @@ public sealed partial class DraftField
     protected override void OnParametersSet()
     {
         var now = Read();
-        if (now == written) return;
-        text = written = now;
+        if (now == lastDocumentText) return;
+        text = lastDocumentText = now;
         pending = null;
-        Draft.Typed(Path);
+        Draft.ClearPendingWrite(Path);
     }
 
     // The input reaches the document after the debounce interval, or earlier if the draft is flushed.
-    internal void Type(string typed)
+    internal void HandleInput(string typed)
     {
         pending = typed;
-        Draft.Typing(Path, () => Write(typed));
+        Draft.SetPendingWrite(Path, () => Write(typed));
     }
 
     private Task WritePendingAsync() => pending is null ? Task.CompletedTask : ChangeAsync(pending);
@@ -102,7 +102,7 @@ public sealed partial class DraftField
 
     private void Write(string? typed)
     {
-        Draft.Typed(Path);
+        Draft.ClearPendingWrite(Path);
         (text, pending) = (typed ?? "", null);
         switch (Kind)
         {
@@ -123,8 +123,8 @@ public sealed partial class DraftField
                 break;
         }
 
-        Draft.Begun(Path);
-        written = Read();
+        Draft.MarkTouched(Path);
+        lastDocumentText = Read();
     }
 
     private string Read() => Kind switch

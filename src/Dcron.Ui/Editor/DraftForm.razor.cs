@@ -11,7 +11,7 @@ namespace Dcron.Ui.Editor;
 /// <summary>The job editor's form, shown next to the YAML.</summary>
 public sealed partial class DraftForm
 {
-    private static readonly (string Kind, string Words)[] Works = [("shell", "Command"), ("http", "HTTP request"), ("noop", "No-op")];
+    private static readonly (string Kind, string Words)[] WorkKinds = [("shell", "Command"), ("http", "HTTP request"), ("noop", "No-op")];
 
     private static readonly (string Text, string Words)[] Schedules =
     [
@@ -20,11 +20,11 @@ public sealed partial class DraftForm
         ("H H * * *", "daily at a hashed time"), ("@every 90s", "every 90 seconds"), ("@manually", "manual runs only"),
     ];
 
-    private static readonly string[] Times = ["schedule", "timezone"];
+    private static readonly string[] ScheduleFields = ["schedule", "timezone"];
 
     // Values of the deselected job types and triggers, restored when the user switches back.
-    private readonly Dictionary<string, JsonNode> works = [];
-    private readonly Dictionary<string, JsonNode?> whens = [];
+    private readonly Dictionary<string, JsonNode> savedWorkByKind = [];
+    private readonly Dictionary<string, JsonNode?> savedTriggerFields = [];
 
     private string[] labels = [];
     private string[] calendars = [];
@@ -51,7 +51,7 @@ public sealed partial class DraftForm
 
     private IEnumerable<string> OtherJobs => Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
 
-    private string? Missing => Jobs.Current is { Complete: true } picture && Draft.MissingParents(job => picture.Find(job) is not null) is { Count: > 0 } missing
+    private string? MissingUpstreamWarning => Jobs.Current is { Complete: true } readModel && Draft.FindMissingUpstreamJobs(job => readModel.Find(job) is not null) is { Count: > 0 } missing
         ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
         : null;
 
@@ -59,49 +59,49 @@ public sealed partial class DraftForm
 
     private string Zone => Draft.Text("timezone") is { Length: > 0 } zone ? zone : "UTC";
 
-    private bool IsAfter => Draft.Has("after");
+    private bool IsDependent => Draft.Has("after");
 
-    private bool IsLocked => Draft.Unreadable is not null;
+    private bool IsLocked => Draft.YamlError is not null;
 
     // Suggestions load after the first render, so that the form works without them if no scheduler responds.
     protected override Task OnAfterRenderAsync(bool firstRender) => !firstRender ? Task.CompletedTask : new PendingRequest().RunAsync(async () =>
     {
-        labels = [.. LabelCounts.Of(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
+        labels = [.. LabelCounts.FromJobs(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
         calendars = [.. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar => calendar.Name.Value)];
         StateHasChanged();
     });
 
-    private static string Pressed(bool pressed) => pressed ? "true" : "false";
+    private static string AriaPressed(bool pressed) => pressed ? "true" : "false";
 
-    private Task AtTimes() => IsAfter ? Switch(["after"], Times) : Task.CompletedTask;
+    private Task SelectScheduleTriggerAsync() => IsDependent ? SwitchTriggerAsync(["after"], ScheduleFields) : Task.CompletedTask;
 
-    private Task AfterJobs() => IsAfter ? Task.CompletedTask : Switch(Times, ["after"]);
+    private Task SelectUpstreamTriggerAsync() => IsDependent ? Task.CompletedTask : SwitchTriggerAsync(ScheduleFields, ["after"]);
 
-    private Task Switch(string[] from, string[] to)
+    private Task SwitchTriggerAsync(string[] from, string[] to)
     {
         var members = new JsonObject();
         foreach (var name in from)
         {
-            whens[name] = Draft.Document[name]?.DeepClone();
+            savedTriggerFields[name] = Draft.Document[name]?.DeepClone();
             members[name] = null;
         }
 
-        foreach (var name in to) members[name] = whens.GetValueOrDefault(name)?.DeepClone();
+        foreach (var name in to) members[name] = savedTriggerFields.GetValueOrDefault(name)?.DeepClone();
         if (to is ["after"]) members["after"] ??= new JsonObject();
-        return Take(members);
+        return SetMembersAsync(members);
     }
 
-    private Task Work(string kind)
+    private Task SelectWorkKindAsync(string kind)
     {
         var now = Draft.Text("work.kind");
         if (now == kind) return Task.CompletedTask;
-        if (Draft.Document["work"] is { } before) works[now] = before.DeepClone();
-        return Take(new JsonObject { ["work"] = works.TryGetValue(kind, out var earlier) ? earlier.DeepClone() : new JsonObject { ["kind"] = kind } });
+        if (Draft.Document["work"] is { } before) savedWorkByKind[now] = before.DeepClone();
+        return SetMembersAsync(new JsonObject { ["work"] = savedWorkByKind.TryGetValue(kind, out var earlier) ? earlier.DeepClone() : new JsonObject { ["kind"] = kind } });
     }
 
-    private Task Take(JsonObject members)
+    private Task SetMembersAsync(JsonObject members)
     {
-        Draft.Take(members);
+        Draft.SetMembers(members);
         return Changed.InvokeAsync();
     }
 }

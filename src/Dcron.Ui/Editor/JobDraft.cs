@@ -20,11 +20,11 @@ public sealed class JobDraft
 
     private readonly JobId? fixedName;
     private readonly Func<JobId, bool>? isTaken;
-    private readonly HashSet<string> begun = [];
-    private readonly Dictionary<string, Action> unfinished = [];
+    private readonly HashSet<string> touchedPaths = [];
+    private readonly Dictionary<string, Action> pendingWrites = [];
     private JsonObject document;
-    private bool allBegun;
-    private string? nameOfLine;
+    private bool isAllTouched;
+    private string? nameFromCrontabLine;
 
     /// <param name="fixedName">The name of the job being edited, or null for a new job.</param>
     /// <param name="isTaken">Checks whether a job name is in use. Null skips the check.</param>
@@ -32,7 +32,7 @@ public sealed class JobDraft
     {
         (this.document, this.fixedName, this.isTaken) = (document, fixedName, isTaken);
         Yaml = "";
-        Written();
+        RegenerateYaml();
     }
 
     /// <param name="timeZone">The author's time zone, so that times mean their local time.</param>
@@ -44,7 +44,7 @@ public sealed class JobDraft
         return new JobDraft(document, null, isTaken);
     }
 
-    public static JobDraft Of(JobDefinition job) => new(Parse(job), job.Name);
+    public static JobDraft ForEdit(JobDefinition job) => new(Parse(job), job.Name);
 
     /// <summary>A draft of a copy of the job, under a new name.</summary>
     public static JobDraft CopyOf(JobDefinition job, JobId name, Func<JobId, bool>? isTaken = null) => new(Parse(job with { Name = name }), null, isTaken);
@@ -54,7 +54,7 @@ public sealed class JobDraft
     public string Yaml { get; private set; }
 
     /// <summary>The YAML parse error, or null. While it is set, the form shows the last valid document.</summary>
-    public string? Unreadable { get; private set; }
+    public string? YamlError { get; private set; }
 
     public IReadOnlyList<Problem> Problems { get; private set; } = [];
 
@@ -62,7 +62,7 @@ public sealed class JobDraft
     public JobDefinition? Definition { get; private set; }
 
     /// <summary>A definition that is complete enough to compute due times, or null if the schedule is invalid.</summary>
-    public JobDefinition? Timed
+    public JobDefinition? SchedulePreview
     {
         get
         {
@@ -75,13 +75,13 @@ public sealed class JobDraft
     }
 
     /// <summary>The target nodes, as far as the draft specifies them.</summary>
-    public Target Target => Definition?.Demand ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
+    public Target Target => Definition?.EffectiveTarget ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
 
     /// <summary>The upstream jobs that do not exist.</summary>
-    public IReadOnlyList<string> MissingParents(Func<JobId, bool> exists)
+    public IReadOnlyList<string> FindMissingUpstreamJobs(Func<JobId, bool> exists)
     {
         var parents = Items("after.jobs").Where(name => JobId.TryOf(name, out _)).Select(JobId.Of);
-        return [.. LostParents.Of(parents, exists).Select(job => job.Value)];
+        return [.. MissingParentRules.Find(parents, exists).Select(job => job.Value)];
     }
 
     public bool Has(string path) => Find(path) is not null;
@@ -107,88 +107,88 @@ public sealed class JobDraft
 
     public string PairText(string path) => PairLines.Write(Find(path));
 
-    public void Set(string path, string text) => Put(path, text.Length == 0 ? null : JsonValue.Create(text));
+    public void Set(string path, string text) => SetAtPath(path, text.Length == 0 ? null : JsonValue.Create(text));
 
     /// <summary>Stores a canonical number as a number, and anything else as a string for validation to check.</summary>
-    public void SetNumber(string path, string text) => Put(path, text.Length == 0 ? null : NumberOrText(text));
+    public void SetNumber(string path, string text) => SetAtPath(path, text.Length == 0 ? null : NumberOrText(text));
 
-    public void SetNumbers(string path, IReadOnlyList<string> items) => Put(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
+    public void SetNumbers(string path, IReadOnlyList<string> items) => SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
 
-    public void Set(string path, bool flag) => Put(path, flag ? JsonValue.Create(true) : null);
+    public void Set(string path, bool flag) => SetAtPath(path, flag ? JsonValue.Create(true) : null);
 
-    public void Set(string path, IReadOnlyList<string> items) => Put(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
+    public void Set(string path, IReadOnlyList<string> items) => SetAtPath(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
 
-    public void SetPairs(string path, string lines) => Put(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
+    public void SetPairs(string path, string lines) => SetAtPath(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
 
     /// <summary>Sets several top-level members at once. A null value removes the member.</summary>
-    public void Take(JsonObject members)
+    public void SetMembers(JsonObject members)
     {
-        if (Unreadable is not null) return;
-        foreach (var (name, value) in members) Place(name, value?.DeepClone());
-        Written();
+        if (YamlError is not null) return;
+        foreach (var (name, value) in members) SetMember(name, value?.DeepClone());
+        RegenerateYaml();
     }
 
     /// <summary>Applies a crontab line's schedule and command, and its name unless the user has entered one.</summary>
-    public void TakeLine(JobDefinition line)
+    public void ApplyCrontabLine(JobDefinition line)
     {
         var members = Parse(line);
         // Keep replacing a generated name, because it can change with each keystroke.
-        if (Has("name") && Text("name") != nameOfLine) members.Remove("name");
-        else nameOfLine = line.Name.Value;
+        if (Has("name") && Text("name") != nameFromCrontabLine) members.Remove("name");
+        else nameFromCrontabLine = line.Name.Value;
         if (!members.ContainsKey("timezone")) members["timezone"] = null;
         members["after"] = null;
-        Take(members);
+        SetMembers(members);
     }
 
     /// <summary>Replaces the document with the user's YAML.</summary>
-    public void Write(string yaml)
+    public void SetYaml(string yaml)
     {
         Yaml = yaml;
-        allBegun = true;
+        isAllTouched = true;
         try
         {
             var documents = YamlDocuments.Parse(yaml, maxCopiedBytes: 2 << 20);
-            Unreadable = documents.Count > 1 ? "The YAML contains multiple documents. A job must be a single document."
+            YamlError = documents.Count > 1 ? "The YAML contains multiple documents. A job must be a single document."
                 : documents is not [{ ValueKind: JsonValueKind.Object }] ? "A job must be a YAML mapping, with fields such as schedule: 0 3 * * *"
                 : null;
-            if (Unreadable is null) document = (JsonObject)JsonNode.Parse(documents[0].GetRawText())!;
+            if (YamlError is null) document = (JsonObject)JsonNode.Parse(documents[0].GetRawText())!;
         }
         catch (UnreadableYamlException e)
         {
-            Unreadable = $"Invalid YAML: {e.Message}";
+            YamlError = $"Invalid YAML: {e.Message}";
         }
 
-        Check();
+        Validate();
     }
 
     /// <summary>Registers input that is still waiting for the debounce interval.</summary>
     /// <param name="write">Writes the input to the document.</param>
-    public void Typing(string path, Action write) => unfinished[path] = write;
+    public void SetPendingWrite(string path, Action write) => pendingWrites[path] = write;
 
-    public void Typed(string path) => unfinished.Remove(path);
+    public void ClearPendingWrite(string path) => pendingWrites.Remove(path);
 
     /// <summary>Writes all pending input. Call it before using the document.</summary>
-    public void Finish()
+    public void FlushPendingWrites()
     {
-        foreach (var write in unfinished.Values.ToList()) write();
-        unfinished.Clear();
+        foreach (var write in pendingWrites.Values.ToList()) write();
+        pendingWrites.Clear();
     }
 
     /// <summary>Marks a field as edited, so that its validation errors are shown.</summary>
-    public void Begun(string path) => begun.Add(path);
+    public void MarkTouched(string path) => touchedPaths.Add(path);
 
-    public void BeginAll() => allBegun = true;
+    public void MarkAllTouched() => isAllTouched = true;
 
-    public bool IsBegun(Problem problem) => allBegun || begun.Any(path => Concerns(problem, path));
+    public bool IsTouched(Problem problem) => isAllTouched || touchedPaths.Any(path => Concerns(problem, path));
 
     /// <summary>The first problem with a field or its children.</summary>
-    public Problem? ProblemOf(string path) => Problems.FirstOrDefault(p => Concerns(p, path));
+    public Problem? FindProblem(string path) => Problems.FirstOrDefault(p => Concerns(p, path));
 
     /// <summary>A field's error message, or null if it is valid or untouched.</summary>
-    public string? Complaint(string path)
+    public string? ErrorFor(string path)
     {
-        if (!allBegun && !begun.Contains(path)) return null;
-        return ProblemOf(path)?.Sentence();
+        if (!isAllTouched && !touchedPaths.Contains(path)) return null;
+        return FindProblem(path)?.Sentence();
     }
 
     private static bool Concerns(Problem problem, string path) =>
@@ -214,14 +214,14 @@ public sealed class JobDraft
         return at;
     }
 
-    private void Put(string path, JsonNode? value)
+    private void SetAtPath(string path, JsonNode? value)
     {
         // Do not overwrite YAML that the user is still editing.
-        if (Unreadable is not null) return;
+        if (YamlError is not null) return;
         var names = path.Split('.');
         if (names.Length == 1)
         {
-            Place(path, value);
+            SetMember(path, value);
         }
         else
         {
@@ -231,13 +231,13 @@ public sealed class JobDraft
             else parent[names[1]] = value;
             // Keep an empty 'after', which marks the job as dependent instead of scheduled.
             var isEmpty = parent.Count == 0 && names[0] != "after";
-            if (parent.Parent is null || isEmpty) Place(names[0], isEmpty ? null : parent);
+            if (parent.Parent is null || isEmpty) SetMember(names[0], isEmpty ? null : parent);
         }
 
-        Written();
+        RegenerateYaml();
     }
 
-    private void Place(string name, JsonNode? value)
+    private void SetMember(string name, JsonNode? value)
     {
         if (value is null)
         {
@@ -256,23 +256,23 @@ public sealed class JobDraft
         }
     }
 
-    private void Written()
+    private void RegenerateYaml()
     {
-        Yaml = YamlWriter.Write(Element());
-        Unreadable = null;
-        Check();
+        Yaml = YamlWriter.Write(ToJsonElement());
+        YamlError = null;
+        Validate();
     }
 
-    private void Check()
+    private void Validate()
     {
         Definition = null;
         Problems = [];
-        if (Unreadable is not null) return;
-        JobDocument.TryRead(Element(), fixedName, out var definition, out var problems);
+        if (YamlError is not null) return;
+        JobDocument.TryRead(ToJsonElement(), fixedName, out var definition, out var problems);
         Problems = [.. problems, .. PairLines.MissingValues(Find)];
         if (Problems.Count == 0) Definition = definition;
         if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is already used by another job"), .. Problems];
     }
 
-    private JsonElement Element() => JsonElement.Parse(document.ToJsonString(JsonText));
+    private JsonElement ToJsonElement() => JsonElement.Parse(document.ToJsonString(JsonText));
 }

@@ -6,6 +6,6 @@ namespace Dcron.Ui.Editor;
 internal static class Keystrokes
 {
     // Neither the receiver nor the delegate's target is a component, so keystrokes cause no render.
-    public static EventCallback<ChangeEventArgs> To(Action<string> type) =>
+    public static EventCallback<ChangeEventArgs> CreateCallback(Action<string> type) =>
         new(receiver: null, (ChangeEventArgs input) => type(input.Value as string ?? ""));
 }

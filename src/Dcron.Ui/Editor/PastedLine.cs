@@ -8,13 +8,13 @@ namespace Dcron.Ui.Editor;
 /// <param name="Job">The parsed job, or null if the text does not yield exactly one.</param>
 /// <param name="Lines">The number of job lines in the text.</param>
 /// <param name="Note">The parse error, or else remarks about the resulting job.</param>
-/// <param name="Question">A word that could be a user name or part of the command, or null. The job has no command until the user decides.</param>
-public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? Question = null)
+/// <param name="AmbiguousWord">A word that could be a user name or part of the command, or null. The job has no command until the user decides.</param>
+public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, string? AmbiguousWord = null)
 {
-    /// <param name="namesAccount">Whether the line has a user field. Null detects it automatically.</param>
-    public static PastedLine Read(string text, string zone, bool? namesAccount = null)
+    /// <param name="hasUserField">Whether the line has a user field. Null detects it automatically.</param>
+    public static PastedLine Read(string text, string zone, bool? hasUserField = null)
     {
-        var options = new CrontabOptions(namesAccount, TimeZone: zone);
+        var options = new CrontabOptions(hasUserField, TimeZone: zone);
         var read = CrontabReader.Read(text, options);
         // Count invalid lines too, because one job cannot represent several lines.
         var lines = read.Jobs.Select(job => job.Line).Concat(read.Notes.Where(note => note.Severity == CrontabSeverity.Error).Select(note => note.Line)).Distinct().Count();

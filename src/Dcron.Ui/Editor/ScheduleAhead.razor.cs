@@ -12,11 +12,11 @@ namespace Dcron.Ui.Editor;
 /// <summary>Previews a job's next due times, taking calendars into account.</summary>
 public sealed partial class ScheduleAhead
 {
-    private const int Shown = 4;
+    private const int MaxShown = 4;
 
     private readonly Dictionary<CalendarId, CalendarDefinition?> calendars = [];
     private IReadOnlyList<(DateTimeOffset At, string? Excluded)> due = [];
-    private bool hasBlackouts;
+    private bool hasLoadedBlackouts;
 
     /// <summary>Null while the schedule is invalid.</summary>
     [Parameter, EditorRequired]
@@ -33,40 +33,40 @@ public sealed partial class ScheduleAhead
 
     private string JobZone => Job?.Schedule.TimeZone ?? "UTC";
 
-    private bool TwoZones => JobZone != Viewer.Zone;
+    private bool ShowsBothZones => JobZone != Viewer.Zone;
 
-    protected override IDisposable? Subscribe() => Ticker.Watch(ShowAsync);
+    protected override IDisposable? Subscribe() => Ticker.Watch(RerenderAsync);
 
     protected override Task RefreshAsync()
     {
-        Look();
+        ComputeDueTimes();
         return Task.CompletedTask;
     }
 
     protected override async Task OnParametersSetAsync()
     {
-        Look();
-        if (await LearnAsync()) Look();
+        ComputeDueTimes();
+        if (await LoadCalendarsAsync()) ComputeDueTimes();
     }
 
-    private void Look()
+    private void ComputeDueTimes()
     {
-        var known = Job?.Bind(CalendarCatalogue.Of(0, calendars.Values.OfType<CalendarDefinition>()));
+        var known = Job?.BindCalendars(CalendarCatalogue.Create(0, calendars.Values.OfType<CalendarDefinition>()));
         var found = new List<(DateTimeOffset, string?)>();
-        for (var at = known?.NextDue(Clock.GetUtcNow()); at is { } next && found.Count < Shown; at = known!.NextDue(next)) found.Add((next, known!.WhyExcluded(next)));
+        for (var at = known?.NextDue(Clock.GetUtcNow()); at is { } next && found.Count < MaxShown; at = known!.NextDue(next)) found.Add((next, known!.WhyExcluded(next)));
         due = found;
     }
 
     // If no scheduler is reachable, the preview ignores calendars.
-    private async Task<bool> LearnAsync()
+    private async Task<bool> LoadCalendarsAsync()
     {
         try
         {
             var wanted = (Job?.Calendars ?? []).Where(c => !calendars.ContainsKey(c)).ToList();
-            if (!hasBlackouts)
+            if (!hasLoadedBlackouts)
             {
                 wanted.AddRange((await Client.ListCalendarsAsync(CancellationToken.None)).Where(c => c.Blackout).Select(c => c.Name));
-                hasBlackouts = true;
+                hasLoadedBlackouts = true;
             }
 
             foreach (var name in wanted.Distinct()) calendars[name] = await Client.FindCalendarAsync(name, CancellationToken.None);
@@ -92,6 +92,6 @@ public sealed partial class ScheduleAhead
         };
     }
 
-    private static string Written(DateTimeOffset at, string zone) =>
+    private static string FormatTime(DateTimeOffset at, string zone) =>
         TimeZoneInfo.ConvertTime(at, TimeZones.Find(zone) ?? TimeZoneInfo.Utc).ToString("ddd d MMM HH:mm:ss", CultureInfo.InvariantCulture);
 }

@@ -18,10 +18,10 @@ public sealed partial class CrontabImport
     private string text = "";
     private string zone = "UTC";
     private string prefix = "";
-    private string? wrongZone;
+    private string? zoneError;
     private bool isZoneTyped;
-    private bool? system;
-    private Crontab? read;
+    private bool? hasUserField;
+    private Crontab? parsed;
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
@@ -48,60 +48,60 @@ public sealed partial class CrontabImport
     protected override void OnInitialized()
     {
         zone = Viewer.Zone;
-        if (Navigation.HistoryEntryState is { Length: > 0 } pasted) Read(pasted);
+        if (Navigation.HistoryEntryState is { Length: > 0 } pasted) ParseCrontab(pasted);
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
-        if (!firstRender || await Script.InvokeAsync<KeptText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept) return;
-        Read(kept.Text);
+        if (!firstRender || await Script.InvokeAsync<SavedText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept) return;
+        ParseCrontab(kept.Text);
         StateHasChanged();
     }
 
-    private sealed record KeptText(string Text);
+    private sealed record SavedText(string Text);
 
-    private void Read(string? typed)
+    private void ParseCrontab(string? typed)
     {
         text = typed ?? "";
-        wrongZone = null;
+        zoneError = null;
         try
         {
             var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
-            var options = new CrontabOptions(system, new string([.. letters])) { Exists = name => Projection.Current.Find(name) is not null };
+            var options = new CrontabOptions(hasUserField, new string([.. letters])) { JobExists = name => Projection.Current.Find(name) is not null };
             var given = zone.Trim() is "" ? null : zone.Trim();
             // The viewer's zone is only a default for new jobs. It must not move existing ones.
-            read = CrontabReader.Read(text, isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given });
+            parsed = CrontabReader.Read(text, isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given });
         }
         catch (ArgumentException)
         {
-            (read, wrongZone) = (null, "Unknown time zone. Use an IANA name such as Europe/Berlin");
+            (parsed, zoneError) = (null, "Unknown time zone. Use an IANA name such as Europe/Berlin");
         }
     }
 
-    private void ReadIn(string? typed)
+    private void SetTimeZone(string? typed)
     {
         (zone, isZoneTyped) = (typed ?? "", true);
-        Read(text);
+        ParseCrontab(text);
     }
 
-    private void ReadNamed(string? typed)
+    private void SetPrefix(string? typed)
     {
         prefix = typed ?? "";
-        Read(text);
+        ParseCrontab(text);
     }
 
-    private bool Updates(CrontabJob line) =>
+    private bool UpdatesExistingJob(CrontabJob line) =>
         Projection.Current.Find(line.Definition.Name)?.Definition is { } known && !known.Equals(Jobs.AsImported(line, known));
 
-    private void ReadWithUsers(bool names)
+    private void SetHasUserField(bool names)
     {
-        system = names;
-        Read(text);
+        hasUserField = names;
+        ParseCrontab(text);
     }
 
     private async Task ImportAsync()
     {
-        var run = Jobs.ImportAll(read!.Jobs);
+        var run = Jobs.ImportAll(parsed!.Jobs);
         // The dialog stays open even when the page behind it changes to the job list.
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;

@@ -14,10 +14,10 @@ public sealed partial class DkronImport
     private const int MaxShown = 200;
 
     private string address = "";
-    private string? wrong;
-    private bool looking;
-    private bool disabled = true;
-    private IReadOnlyList<DkronImporter.Judged>? found;
+    private string? error;
+    private bool isLoading;
+    private bool pauseCopies = true;
+    private IReadOnlyList<DkronImporter.JobPreview>? found;
 
     [Inject]
     private DkronImporter Dkron { get; set; } = null!;
@@ -28,26 +28,26 @@ public sealed partial class DkronImport
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
 
-    private IReadOnlyList<DkronJob> Acceptable => [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
+    private IReadOnlyList<DkronJob> ImportableJobs => [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
 
-    private async Task LookAsync()
+    private async Task LoadPreviewAsync()
     {
-        (wrong, found, looking) = (null, null, true);
+        (error, found, isLoading) = (null, null, true);
         try
         {
-            found = await Dkron.LookAsync(address, CancellationToken.None);
+            found = await Dkron.PreviewAsync(address, CancellationToken.None);
         }
         catch (Exception e) when (e is RefusalException or SchedulerUnavailableException)
         {
-            wrong = e.Message;
+            error = e.Message;
         }
 
-        looking = false;
+        isLoading = false;
     }
 
     private async Task CopyAsync()
     {
-        var run = Dkron.CopyAll(Acceptable, disabled);
+        var run = Dkron.CopyAll(ImportableJobs, pauseCopies);
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateInScope("jobs");

@@ -38,7 +38,7 @@ public sealed partial class JobFilters
     {
         get
         {
-            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused")) yield return (state.Capital(), Query with { State = null });
+            if (Query.State is { } state and not (ShownJobs.Failing or "running" or "paused")) yield return (state.Capitalize(), Query with { State = null });
             if (Query.Outcome is { } outcome)
             {
                 var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known) ? OutcomeWords.Name(known).ToLowerInvariant() : outcome;
@@ -49,9 +49,9 @@ public sealed partial class JobFilters
         }
     }
 
-    private Task Type(string? typed) => Set(Query with { Text = typed is { Length: > 0 } ? typed : null });
+    private Task SetSearchTextAsync(string? typed) => SetQueryAsync(Query with { Text = typed is { Length: > 0 } ? typed : null });
 
-    private Task Set(JobQuery query) => Changed.InvokeAsync(query);
+    private Task SetQueryAsync(JobQuery query) => Changed.InvokeAsync(query);
 
-    private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
+    private static string FormatCount(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
 }

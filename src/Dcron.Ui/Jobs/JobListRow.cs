@@ -11,7 +11,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
 
     public bool IsExpanded { get; private init; }
 
-    public static JobListRow Of(JobView job) => new(job.Definition.Name.Value, [job]);
+    public static JobListRow ForJob(JobView job) => new(job.Definition.Name.Value, [job]);
 
     /// <summary>A group takes the place of its first job.</summary>
     public static IEnumerable<JobListRow> Grouped(IEnumerable<JobView> jobs, IReadOnlySet<string> expanded)
@@ -21,7 +21,7 @@ public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
             var isGroup = same.Skip(1).Any(job => NodeOf(job) != NodeOf(same.First()));
             if (isGroup) yield return new JobListRow(same.Key, [.. same]) { IsExpanded = expanded.Contains(same.Key) };
             if (isGroup && !expanded.Contains(same.Key)) continue;
-            foreach (var job in same) yield return Of(job) with { IsMember = isGroup };
+            foreach (var job in same) yield return ForJob(job) with { IsMember = isGroup };
         }
     }
 

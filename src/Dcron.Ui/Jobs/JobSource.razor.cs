@@ -13,7 +13,7 @@ public sealed partial class JobSource
 {
     private ImmutableArray<EarlierDefinition> earlier = [];
     private string? problem;
-    private (JobId Job, long Revision)? read;
+    private (JobId Job, long Revision)? loadedRevision;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -29,13 +29,13 @@ public sealed partial class JobSource
 
     private string Source => JobDocument.ToJson(Job.Definition);
 
-    private string Page => "jobs/" + Uri.EscapeDataString(Job.Definition.Name.Value);
+    private string JobUrl => "jobs/" + Uri.EscapeDataString(Job.Definition.Name.Value);
 
     protected override async Task OnParametersSetAsync()
     {
         var latest = (Job.Definition.Name, Job.Revision);
-        if (read == latest) return;
-        read = latest;
+        if (loadedRevision == latest) return;
+        loadedRevision = latest;
         try
         {
             (earlier, problem) = (await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [], null);
@@ -43,11 +43,11 @@ public sealed partial class JobSource
         catch (SchedulerUnavailableException e)
         {
             // The next render, a few seconds later, retries the request.
-            (problem, read) = (e.Message, null);
+            (problem, loadedRevision) = (e.Message, null);
         }
     }
 
-    private string Address(EarlierDefinition? one) => $"{Page}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
+    private string Address(EarlierDefinition? one) => $"{JobUrl}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
 
     private static string SourceOf(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
 }

@@ -17,7 +17,7 @@ public sealed partial class MainLayout : IDisposable
     private ErrorBoundary? boundary;
     private string theme = "system";
     private bool dark;
-    private bool helping;
+    private bool isHelpOpen;
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
@@ -36,7 +36,7 @@ public sealed partial class MainLayout : IDisposable
 
     private string Path => Navigation.ToBaseRelativePath(Navigation.Uri).Split('?', '#')[0];
 
-    private string ZoneWord => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
+    private string ZoneLabel => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
     private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
 
@@ -54,22 +54,22 @@ public sealed partial class MainLayout : IDisposable
     }
 
     [JSInvokable]
-    public Task SystemThemeChanged(bool isDark) => PaintAsync(isDark);
+    public Task SystemThemeChanged(bool isDark) => ApplyThemeAsync(isDark);
 
     [JSInvokable]
     public async Task KeyPressed(string chord)
     {
-        if (chord == "?") await HelpAsync();
-        else if (Place.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateInScope(place.Tabs[0].Address);
+        if (chord == "?") await ShowHelpAsync();
+        else if (SidebarSection.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateInScope(place.Tabs[0].Address);
     }
 
-    private async Task ChooseAsync(string choice)
+    private async Task SelectThemeAsync(string choice)
     {
         theme = choice;
-        await PaintAsync(await Script.InvokeAsync<bool>("dcron.theme", choice));
+        await ApplyThemeAsync(await Script.InvokeAsync<bool>("dcron.theme", choice));
     }
 
-    private async Task PaintAsync(bool isDark)
+    private async Task ApplyThemeAsync(bool isDark)
     {
         dark = isDark;
         await Script.InvokeVoidAsync("dcron.paint", isDark);
@@ -78,15 +78,15 @@ public sealed partial class MainLayout : IDisposable
 
     private async Task SwitchZone() => await Script.InvokeVoidAsync("dcron.zone", Viewer.Zone == "UTC" ? "" : "UTC");
 
-    private async Task HelpAsync()
+    private async Task ShowHelpAsync()
     {
-        if (helping) return;
-        helping = true;
+        if (isHelpOpen) return;
+        isHelpOpen = true;
         await (await Dialogs.ShowAsync<KeysDialog>("Keyboard shortcuts")).Result;
-        helping = false;
+        isHelpOpen = false;
     }
 
-    private Task NameAsync() => Dialogs.ShowAsync<NameDialog>("Identify yourself");
+    private Task ShowNameDialogAsync() => Dialogs.ShowAsync<NameDialog>("Identify yourself");
 
     private void Recover() => boundary?.Recover();
 

@@ -10,18 +10,18 @@ using Dcron.Ui.Now;
 namespace Dcron.Ui.Layout;
 
 /// <summary>Shares page data among callers with the same visibility. The data is read through their <see cref="CallerView"/>.</summary>
-internal sealed class SharedViews(CallerViews sights, HealthReader health, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
+internal sealed class SharedViews(CallerViews callerViews, HealthReader health, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
 {
-    private readonly ConditionalWeakTable<CallerView, Views> bySight = [];
+    private readonly ConditionalWeakTable<CallerView, Views> byCallerView = [];
 
     /// <summary>The views of the caller that owns this service scope.</summary>
-    public static Views Of(IServiceProvider page) => page.GetRequiredService<SharedViews>().Of(page.GetRequiredService<CallerContext>().Demand(Right.See));
+    public static Views ForScope(IServiceProvider page) => page.GetRequiredService<SharedViews>().ForCaller(page.GetRequiredService<CallerContext>().Demand(Right.See));
 
-    private Views Of(Caller caller) => bySight.GetValue(sights.Of(caller), sight =>
+    private Views ForCaller(Caller caller) => byCallerView.GetValue(callerViews.GetView(caller), sight =>
     {
         var cluster = new ClusterWatch(sight.Client, cancel => health.ReadAsync(caller, cancel), ring, clock, logs.CreateLogger<ClusterWatch>())
         {
-            SeesAllJobs = !caller.IsLimited,
+            SeesAllJobs = !caller.IsLimitedToLabels,
         };
         return new Views(cluster, new JobSummaries(sight.Jobs, cluster, clock), new SharedTimeline(sight.Timeline, clock));
     });

@@ -14,10 +14,10 @@ internal sealed class ClusterWatch(
     IDcronClient client, Func<CancellationToken, Task<HealthReport>> readHealth, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log)
     : SharedWatch(clock, log)
 {
-    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
     // Polling is also needed, because no update reports pauses or findings.
-    private static readonly TimeSpan Anew = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>False if the viewers are restricted by labels, so that an invisible job may still exist.</summary>
     public required bool SeesAllJobs { get; init; }
@@ -31,29 +31,29 @@ internal sealed class ClusterWatch(
     /// <summary>Why no scheduler responded, or null if the last request succeeded.</summary>
     public string? Problem { get; private set; }
 
-    public JobBlockers BlockersOf(JobReadModel picture, DateTimeOffset now) =>
-        picture.Complete ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || picture.Find(job) is not null, now) : JobBlockers.None;
+    public JobBlockers GetBlockers(JobReadModel readModel, DateTimeOffset now) =>
+        readModel.Complete ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || readModel.Find(job) is not null, now) : JobBlockers.None;
 
     /// <summary>Reloads immediately. Call it after a change that publishes no update.</summary>
-    public Task LookAsync() => AskAsync(CancellationToken.None);
+    public Task RefreshAsync() => LoadAsync(CancellationToken.None);
 
-    protected override async Task FollowAsync(CancellationToken ended)
+    protected override async Task RunUpdateLoopAsync(CancellationToken ended)
     {
-        var place = ring.Last;
+        var place = ring.LastNumber;
         while (true)
         {
-            await AskAsync(ended);
-            if (Problem is null && Health?.Severity != Severity.Critical) place = await NewsAsync(place, ended);
-            else await Task.Delay(Retry, Clock, ended);
+            await LoadAsync(ended);
+            if (Problem is null && Health?.Severity != Severity.Critical) place = await WaitForClusterChangeAsync(place, ended);
+            else await Task.Delay(RetryDelay, Clock, ended);
         }
     }
 
-    private async Task<long> NewsAsync(long place, CancellationToken ended)
+    private async Task<long> WaitForClusterChangeAsync(long place, CancellationToken ended)
     {
-        var anew = Task.Delay(Anew, Clock, ended);
+        var anew = Task.Delay(PollInterval, Clock, ended);
         while (true)
         {
-            var found = ring.After(place, int.MaxValue, out var missed, out var changed);
+            var found = ring.ReadAfter(place, int.MaxValue, out var missed, out var changed);
             if (found.Count > 0) place = found[^1].Number;
             if (missed || found.Any(f => f.Update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent)) return place;
             if (await Task.WhenAny(changed, anew) != anew) continue;
@@ -62,17 +62,17 @@ internal sealed class ClusterWatch(
         }
     }
 
-    private Task AskAsync(CancellationToken ended) => Task.WhenAll(AskClusterAsync(ended), AskHealthAsync(ended));
+    private Task LoadAsync(CancellationToken ended) => Task.WhenAll(LoadClusterAsync(ended), LoadHealthAsync(ended));
 
-    private async Task AskHealthAsync(CancellationToken ended)
+    private async Task LoadHealthAsync(CancellationToken ended)
     {
         var report = await readHealth(ended);
         ended.ThrowIfCancellationRequested();
         Health = report;
-        Tell();
+        NotifyWatchers();
     }
 
-    private async Task AskClusterAsync(CancellationToken ended)
+    private async Task LoadClusterAsync(CancellationToken ended)
     {
         try
         {
@@ -84,6 +84,6 @@ internal sealed class ClusterWatch(
             Problem = e.Message;
         }
 
-        Tell();
+        NotifyWatchers();
     }
 }

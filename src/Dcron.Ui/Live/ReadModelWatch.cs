@@ -9,14 +9,14 @@ internal static class ReadModelWatch
     public static IDisposable Watch(this IJobProjection jobs, Func<Task> changed)
     {
         var ended = new CancellationTokenSource();
-        _ = FollowAsync(jobs, changed, ended.Token);
-        return new Follower(ended);
+        _ = NotifyChangesAsync(jobs, changed, ended.Token);
+        return new Subscription(ended);
     }
 
     /// <summary>Combines two subscriptions into one.</summary>
-    public static IDisposable And(this IDisposable one, IDisposable other) => new Both(one, other);
+    public static IDisposable And(this IDisposable one, IDisposable other) => new CombinedSubscription(one, other);
 
-    private static async Task FollowAsync(IJobProjection jobs, Func<Task> changed, CancellationToken ended)
+    private static async Task NotifyChangesAsync(IJobProjection jobs, Func<Task> changed, CancellationToken ended)
     {
         try
         {
@@ -28,7 +28,7 @@ internal static class ReadModelWatch
         }
     }
 
-    private sealed class Follower(CancellationTokenSource ended) : IDisposable
+    private sealed class Subscription(CancellationTokenSource ended) : IDisposable
     {
         public void Dispose()
         {
@@ -37,7 +37,7 @@ internal static class ReadModelWatch
         }
     }
 
-    private sealed class Both(IDisposable one, IDisposable other) : IDisposable
+    private sealed class CombinedSubscription(IDisposable one, IDisposable other) : IDisposable
     {
         public void Dispose()
         {

@@ -3,7 +3,7 @@ namespace Dcron.Ui.Live;
 /// <summary>Base class for live data that pages share. One update loop serves all subscribers, and runs only while there are any.</summary>
 internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 {
-    private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan RestartDelay = TimeSpan.FromSeconds(5);
 
     private readonly Lock gate = new();
     private readonly HashSet<Func<Task>> watchers = [];
@@ -20,7 +20,7 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
             if (watching is null)
             {
                 watching = new CancellationTokenSource();
-                _ = UntilNobodyLooksAsync(watching.Token);
+                _ = RunWithRestartsAsync(watching.Token);
             }
         }
 
@@ -28,22 +28,22 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
     }
 
     /// <summary>The update loop, which runs until it is cancelled.</summary>
-    protected abstract Task FollowAsync(CancellationToken ended);
+    protected abstract Task RunUpdateLoopAsync(CancellationToken ended);
 
-    protected void Tell()
+    protected void NotifyWatchers()
     {
         Func<Task>[] told;
         lock (gate) told = [.. watchers];
         foreach (var changed in told) _ = changed();
     }
 
-    private async Task UntilNobodyLooksAsync(CancellationToken ended)
+    private async Task RunWithRestartsAsync(CancellationToken ended)
     {
         while (!ended.IsCancellationRequested)
         {
             try
             {
-                await FollowAsync(ended);
+                await RunUpdateLoopAsync(ended);
             }
             catch (OperationCanceledException) when (ended.IsCancellationRequested)
             {
@@ -52,13 +52,13 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
             catch (Exception e)
             {
                 // Restart the loop, or open pages would show stale data indefinitely.
-                log.LogError(e, "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s", GetType().Name, AfterFault.TotalSeconds);
-                await Task.Delay(AfterFault, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                log.LogError(e, "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s", GetType().Name, RestartDelay.TotalSeconds);
+                await Task.Delay(RestartDelay, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }
     }
 
-    private void Leave(Func<Task> changed)
+    private void Unsubscribe(Func<Task> changed)
     {
         lock (gate)
         {
@@ -72,6 +72,6 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
 
     private sealed class Watcher(SharedWatch shared, Func<Task> changed) : IDisposable
     {
-        public void Dispose() => shared.Leave(changed);
+        public void Dispose() => shared.Unsubscribe(changed);
     }
 }

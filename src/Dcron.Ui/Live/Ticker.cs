@@ -15,20 +15,20 @@ public sealed class Ticker(TimeProvider clock)
         lock (gate)
         {
             watchers.Add(tick);
-            timer ??= clock.CreateTimer(_ => Beat(), null, Second, Second);
+            timer ??= clock.CreateTimer(_ => NotifyWatchers(), null, Second, Second);
         }
 
         return new Watcher(this, tick);
     }
 
-    private void Beat()
+    private void NotifyWatchers()
     {
         Func<Task>[] ticks;
         lock (gate) ticks = [.. watchers];
         foreach (var tick in ticks) _ = tick();
     }
 
-    private void Leave(Func<Task> tick)
+    private void Unsubscribe(Func<Task> tick)
     {
         lock (gate)
         {
@@ -41,6 +41,6 @@ public sealed class Ticker(TimeProvider clock)
 
     private sealed class Watcher(Ticker ticker, Func<Task> tick) : IDisposable
     {
-        public void Dispose() => ticker.Leave(tick);
+        public void Dispose() => ticker.Unsubscribe(tick);
     }
 }

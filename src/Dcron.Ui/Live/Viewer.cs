@@ -9,22 +9,22 @@ namespace Dcron.Ui.Live;
 /// <param name="Zone">IANA name of the zone in which times are shown.</param>
 public sealed record Viewer(string Theme, bool Dark, string Zone)
 {
-    public const int LongestName = OperatorNote.LongestBy;
+    public const int MaxNameLength = OperatorNote.MaxAuthorLength;
 
     /// <summary>The name recorded for runs, kills, pauses and drains: the signed-in name, or else a self-chosen one. Empty if unknown.</summary>
     public string Name { get; init; } = "";
 
     public static readonly Viewer Unknown = new("system", Dark: false, "UTC");
 
-    public static Viewer Of(HttpContext? http)
+    public static Viewer FromCookies(HttpContext? http)
     {
         if (http?.Request.Cookies is not { } cookies) return Unknown;
         var theme = cookies["dcron-theme"] is "light" or "dark" ? cookies["dcron-theme"]! : "system";
         var zone = cookies["dcron-zone"] is { Length: > 0 and < 100 } name && TimeZones.Find(name) is not null ? name : "UTC";
-        return new Viewer(theme, cookies["dcron-dark"] == "1", zone) { Name = NameOf(cookies["dcron-name"]) };
+        return new Viewer(theme, cookies["dcron-dark"] == "1", zone) { Name = SanitizeName(cookies["dcron-name"]) };
     }
 
-    private static string NameOf(string? text) => text is { Length: <= LongestName } && !text.Any(char.IsControl) ? text.Trim() : "";
+    private static string SanitizeName(string? text) => text is { Length: <= MaxNameLength } && !text.Any(char.IsControl) ? text.Trim() : "";
 
     public TimeZoneInfo TimeZone => TimeZones.Find(Zone) ?? TimeZoneInfo.Utc;
 }

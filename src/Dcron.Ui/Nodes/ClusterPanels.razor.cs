@@ -15,11 +15,11 @@ namespace Dcron.Ui.Nodes;
 /// <summary>Shows the active scheduler, past terms, each scheduler node's view of the members, and journal statistics.</summary>
 public sealed partial class ClusterPanels
 {
-    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(5);
 
-    private ImmutableArray<MembersSeen> seen = [];
+    private ImmutableArray<MembersSeen> memberViews = [];
     private ClusterView? cluster;
-    private DateTimeOffset lookedAt;
+    private DateTimeOffset lastRefreshAt;
 
     [Inject]
     private ClusterWatch Cluster { get; set; } = null!;
@@ -47,14 +47,14 @@ public sealed partial class ClusterPanels
     // Polls, because member views and journal statistics publish no updates.
     protected override IDisposable? Subscribe()
     {
-        _ = ShowAsync();
-        return Cluster.Watch(ShowAsync).And(Ticker.Watch(() => Clock.GetUtcNow() - lookedAt > BetweenLooks ? ShowAsync() : Task.CompletedTask));
+        _ = RerenderAsync();
+        return Cluster.Watch(RerenderAsync).And(Ticker.Watch(() => Clock.GetUtcNow() - lastRefreshAt > PollInterval ? RerenderAsync() : Task.CompletedTask));
     }
 
     protected override async Task RefreshAsync()
     {
-        lookedAt = Clock.GetUtcNow();
-        seen = await Client.CompareMembersAsync(CancellationToken.None);
+        lastRefreshAt = Clock.GetUtcNow();
+        memberViews = await Client.CompareMembersAsync(CancellationToken.None);
         try
         {
             cluster = await Client.ShowClusterAsync(CancellationToken.None);
@@ -66,11 +66,11 @@ public sealed partial class ClusterPanels
         }
     }
 
-    private static string Told(ListChangeKind kind) => kind switch
+    private static string DescribeChange(ListChangeKind kind) => kind switch
     {
         ListChangeKind.Founded => "founded the cluster",
         ListChangeKind.TakenOut => "downed",
-        _ => ListChange.TextOf(kind),
+        _ => ListChange.FormatKind(kind),
     };
 
     private async Task HandOverAsync()

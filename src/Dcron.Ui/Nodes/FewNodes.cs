@@ -9,6 +9,6 @@ internal static class FewNodes
     public const int Max = 24;
 
     /// <summary>Scheduler nodes first, then nodes that need attention.</summary>
-    public static IEnumerable<NodeView> Of(ClusterView cluster) =>
+    public static IEnumerable<NodeView> Pick(ClusterView cluster) =>
         cluster.Members.OrderBy(node => !node.Roles.Contains(NodeRoles.Scheduler)).ThenBy(node => node is { Status: "up", Warning: null }).Take(Max);
 }

@@ -16,34 +16,34 @@ internal sealed record JobSummary(JobsHealth Health, NowView Now, IReadOnlyDicti
 
     public IReadOnlySet<JobId> Failing { get; } = Health.Failing.Select(one => one.Job.Definition.Name).ToHashSet();
 
-    public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.Of(Health.Failing);
+    public IReadOnlyList<ProblemGroup> Problems => field ??= ProblemGroup.GroupByCause(Health.Failing);
 }
 
 /// <summary>Briefly caches summaries for all viewers, because computing one visits every job.</summary>
 internal sealed class JobSummaries(IJobProjection projection, ClusterWatch cluster, TimeProvider clock)
 {
-    private static readonly TimeSpan MinAge = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan MinCacheDuration = TimeSpan.FromMilliseconds(500);
 
-    private readonly ConcurrentDictionary<string, (JobSummary Summary, DateTimeOffset Expires)> kept = [];
+    private readonly ConcurrentDictionary<string, (JobSummary Summary, DateTimeOffset Expires)> cache = [];
 
-    public JobSummary Of(JobLabel? label)
+    public JobSummary GetSummary(JobLabel? label)
     {
         var now = clock.GetUtcNow();
-        foreach (var expired in kept.Where(one => one.Value.Expires <= now)) kept.TryRemove(expired);
-        return kept.GetOrAdd($"{label}", _ => (Summarize(label, now), now + MinAge + (20 * (clock.GetUtcNow() - now)))).Summary;
+        foreach (var expired in cache.Where(one => one.Value.Expires <= now)) cache.TryRemove(expired);
+        return cache.GetOrAdd($"{label}", _ => (Summarize(label, now), now + MinCacheDuration + (20 * (clock.GetUtcNow() - now)))).Summary;
     }
 
     /// <summary>The overall status line and its colour. It is never green if the status is unknown or no job is active.</summary>
-    public (string Kind, string Words) VerdictOf(JobLabel? label) => (Of(label).Health, cluster.Health?.BesidesJobs(label is not null)) switch
+    public (string Kind, string Words) GetVerdict(JobLabel? label) => (GetSummary(label).Health, cluster.Health?.GetNonJobProblems(label is not null)) switch
     {
         _ when projection.Current is not { Complete: true, StaleSince: null } || cluster.Problem is not null => ("warn", "No scheduler is reachable"),
         (_, [{ Severity: Severity.Critical }, ..]) => ("bad", "Jobs are stalled"),
         ({ Failing: [{ IsUnreported: true }, ..] }, _) => ("warn", "Crontab lines are unreported"),
-        ({ Failing: [_, ..] failing }, _) when failing.All(one => one.What == "cannot run") => ("bad", $"{BulkWords.Jobs(failing.Length)} cannot run"),
-        ({ Failing.Length: > 0 and var count }, _) => ("bad", $"{BulkWords.Jobs(count)} {(count == 1 ? "is" : "are")} failing"),
+        ({ Failing: [_, ..] failing }, _) when failing.All(one => one.StatusText == "cannot run") => ("bad", $"{BulkWords.JobCount(failing.Length)} cannot run"),
+        ({ Failing.Length: > 0 and var count }, _) => ("bad", $"{BulkWords.JobCount(count)} {(count == 1 ? "is" : "are")} failing"),
         (_, [_, ..]) => ("warn", "The cluster is degraded"),
         ({ Total: 0 }, _) => ("warn", label is null ? "No jobs" : "No jobs have this label"),
-        ({ Well: 0 }, _) => ("warn", "All jobs are paused"),
+        ({ Healthy: 0 }, _) => ("warn", "All jobs are paused"),
         (_, null) => ("warn", "Checking the cluster…"),
         _ => ("ok", "No jobs are failing"),
     };
@@ -51,12 +51,12 @@ internal sealed class JobSummaries(IJobProjection projection, ClusterWatch clust
     private JobSummary Summarize(JobLabel? label, DateTimeOffset now)
     {
         var model = projection.Current;
-        var jobs = label is { } wanted ? [.. model.Jobs.Where(job => wanted.IsOn(job.Definition))] : model.Jobs;
-        var blockers = cluster.BlockersOf(model, now);
+        var jobs = label is { } wanted ? [.. model.Jobs.Where(job => wanted.IsSetOn(job.Definition))] : model.Jobs;
+        var blockers = cluster.GetBlockers(model, now);
         var recovered = jobs.Where(job => job is { Pause: null, Last: [{ Outcome: Outcome.Succeeded }, ..] }
             && job.Last.Any(last => last.Outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost && last.At > now.AddDays(-1))
-            && JobFindings.Of(job, blockers.Find(job)) is null);
-        var view = NowView.Of(jobs, label is null ? model.Left : [], now);
-        return new JobSummary(JobsHealth.Of(jobs, blockers), view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
+            && JobFindings.Evaluate(job, blockers.Find(job)) is null);
+        var view = NowView.Create(jobs, label is null ? model.OpenOfDeletedJobs : [], now);
+        return new JobSummary(JobsHealth.Evaluate(jobs, blockers), view, jobs.CountBy(job => job.State).ToDictionary(), [.. recovered]);
     }
 }

@@ -8,19 +8,19 @@ namespace Dcron.Ui.Now;
 /// <param name="Running">Running attempts, longest first.</param>
 /// <param name="Waiting">Attempts that should have started, longest wait first.</param>
 /// <param name="Next">The next due times. Each job appears once.</param>
-/// <param name="NextTotal">The number of jobs that are due within <see cref="Ahead"/>.</param>
+/// <param name="NextTotal">The number of jobs that are due within <see cref="Lookahead"/>.</param>
 public sealed record NowView(
-    ImmutableArray<AttemptNow> Running, int RunningTotal, ImmutableArray<AttemptNow> Waiting, int WaitingTotal, ImmutableArray<DueTogether> Next, int NextTotal)
+    ImmutableArray<ActiveAttemptRow> Running, int RunningTotal, ImmutableArray<ActiveAttemptRow> Waiting, int WaitingTotal, ImmutableArray<DueTimeGroup> Next, int NextTotal)
 {
     public const int MaxShown = 8;
-    public static readonly TimeSpan Ahead = TimeSpan.FromHours(1);
+    public static readonly TimeSpan Lookahead = TimeSpan.FromHours(1);
 
-    private static readonly AttemptState[] Waits = [AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Queued];
+    private static readonly AttemptState[] WaitingStates = [AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Queued];
 
-    /// <param name="left">Unfinished executions of deleted jobs.</param>
-    public static NowView Of(IReadOnlyList<JobView> jobs, IEnumerable<ExecutionView> left, DateTimeOffset now)
+    /// <param name="ofDeletedJobs">Unfinished executions of deleted jobs.</param>
+    public static NowView Create(IReadOnlyList<JobView> jobs, IEnumerable<ExecutionView> ofDeletedJobs, DateTimeOffset now)
     {
-        var (running, waiting, next) = (new List<AttemptNow>(), new List<AttemptNow>(), new List<(DateTimeOffset Due, JobId Job)>());
+        var (running, waiting, next) = (new List<ActiveAttemptRow>(), new List<ActiveAttemptRow>(), new List<(DateTimeOffset Due, JobId Job)>());
         foreach (var job in jobs)
         {
             foreach (var due in job.Next)
@@ -31,27 +31,27 @@ public sealed record NowView(
             }
         }
 
-        foreach (var execution in jobs.SelectMany(job => job.Open).Concat(left))
+        foreach (var execution in jobs.SelectMany(job => job.Open).Concat(ofDeletedJobs))
             foreach (var attempt in execution.Attempts)
-                if (attempt.State == AttemptState.Running) running.Add(new AttemptNow(execution.Id, attempt.Id, attempt.Since, ""));
+                if (attempt.State == AttemptState.Running) running.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, ""));
                 // A late attempt has reached its node, but is waiting for a slot there.
-                else if (Waits.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
-                    waiting.Add(new AttemptNow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
+                else if (WaitingStates.Contains(attempt.State) || ExecutionViews.IsLate(attempt, now))
+                    waiting.Add(new ActiveAttemptRow(execution.Id, attempt.Id, attempt.Since, attempt.Reason));
 
-        var together = next.GroupBy(n => n.Due, n => n.Job).OrderBy(g => g.Key).Take(MaxShown).Select(g => new DueTogether(g.Key, [.. g.Take(DueTogether.MaxNamed)], g.Count()));
-        return new NowView(First(running), running.Count, First(waiting), waiting.Count, [.. together], next.Count(one => one.Due <= now + Ahead));
+        var together = next.GroupBy(n => n.Due, n => n.Job).OrderBy(g => g.Key).Take(MaxShown).Select(g => new DueTimeGroup(g.Key, [.. g.Take(DueTimeGroup.MaxNamed)], g.Count()));
+        return new NowView(TakeOldest(running), running.Count, TakeOldest(waiting), waiting.Count, [.. together], next.Count(one => one.Due <= now + Lookahead));
     }
 
-    private static ImmutableArray<AttemptNow> First(List<AttemptNow> attempts) =>
+    private static ImmutableArray<ActiveAttemptRow> TakeOldest(List<ActiveAttemptRow> attempts) =>
         [.. attempts.OrderBy(a => a.Since).ThenBy(a => a.Execution.Job).Take(MaxShown)];
 }
 
 /// <param name="Since">When the attempt started, or when a waiting attempt should have started.</param>
 /// <param name="Reason">Why the attempt is waiting.</param>
-public sealed record AttemptNow(ExecutionId Execution, AttemptId Attempt, DateTimeOffset Since, string Reason);
+public sealed record ActiveAttemptRow(ExecutionId Execution, AttemptId Attempt, DateTimeOffset Since, string Reason);
 
 /// <param name="Jobs">The first few of the jobs that are due at this time.</param>
-public sealed record DueTogether(DateTimeOffset Due, ImmutableArray<JobId> Jobs, int Total)
+public sealed record DueTimeGroup(DateTimeOffset Due, ImmutableArray<JobId> Jobs, int Total)
 {
     public const int MaxNamed = 3;
 }

@@ -9,7 +9,7 @@ namespace Dcron.Ui.Now;
 public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<JobView> Blocked)
 {
     /// <summary>The most severe first, then those that affect the most jobs.</summary>
-    public static List<ProblemGroup> Of(IReadOnlyList<FailingJob> failing)
+    public static List<ProblemGroup> GroupByCause(IReadOnlyList<FailingJob> failing)
     {
         var byName = failing.ToDictionary(one => one.Job.Definition.Name);
         var groups = failing.Select(one => (Job: one, Root: RootOf(one))).GroupBy(one => KeyOf(one.Root)).Select(same => new ProblemGroup(
@@ -35,5 +35,5 @@ public sealed record ProblemGroup(IReadOnlyList<FailingJob> Jobs, IReadOnlyList<
     // An exit code without an error message is no evidence of a shared cause, so such jobs stay separate.
     private static (string, string, JobId?) KeyOf(FailingJob one) => (
         one.Finding.Code, one.Finding.Cause,
-        one.What == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause) ? one.Job.Definition.Name : (JobId?)null);
+        one.StatusText == "failed" && one.Job.Last.Any(last => last.Reason == one.Finding.Cause) ? one.Job.Definition.Name : (JobId?)null);
 }

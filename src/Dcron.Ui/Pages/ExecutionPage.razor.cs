@@ -4,7 +4,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
+using Dcron.Core.RunReports;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Runs;
@@ -17,21 +17,21 @@ namespace Dcron.Ui.Pages;
 public sealed partial class ExecutionPage
 {
     // How long the history record may lag behind the read model's report that the execution finished.
-    private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan MaxHistoryDelay = TimeSpan.FromSeconds(30);
 
     private ExecutionView? run;
     private JobView? job;
     private string? problem;
-    private string? named;
-    private string? seen;
-    private bool looked;
+    private string? loadedName;
+    private string? lastAttemptStates;
+    private bool hasLoaded;
     private bool isSkipped;
 
     // Stays true once set. A repaired step runs under the same ID, and its cause card must not vanish.
     private bool hasFailed;
-    private int attempts;
-    private DateTimeOffset openAt;
-    private AttemptId shown;
+    private int expectedAttemptCount;
+    private DateTimeOffset lastSeenUnfinishedAt;
+    private AttemptId selectedAttemptId;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -63,36 +63,36 @@ public sealed partial class ExecutionPage
 
     private string Title => $"{(job is null ? run!.Id.Job.Value : JobWords.Name(job.Definition))} at {Times.Short(run!.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
-    private ExecutionId Place => run!.InPlaceOf ?? run.Id;
+    private ExecutionId OriginalExecutionId => run!.InPlaceOf ?? run.Id;
 
-    private AttemptView? Shown => Begun.FirstOrDefault(a => a.Id == shown);
+    private AttemptView? SelectedAttempt => StartedAttempts.FirstOrDefault(a => a.Id == selectedAttemptId);
 
-    private bool IsMeasured => run!.Attempts.Any(a => a.Result?.Usage is not null);
+    private bool HasResourceUsage => run!.Attempts.Any(a => a.Result?.Usage is not null);
 
-    private IEnumerable<AttemptView> Begun => run!.Attempts.Where(a => a.StartedAt is not null);
+    private IEnumerable<AttemptView> StartedAttempts => run!.Attempts.Where(a => a.StartedAt is not null);
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(() => !IsOver ? ShowAsync() : Task.CompletedTask));
+    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(() => !IsFullyRecorded ? RerenderAsync() : Task.CompletedTask));
 
-    private bool IsOver => run is { Outcome: not null } && (run.Attempts.Length >= attempts || Clock.GetUtcNow() - openAt > RecordWithin);
+    private bool IsFullyRecorded => run is { Outcome: not null } && (run.Attempts.Length >= expectedAttemptCount || Clock.GetUtcNow() - lastSeenUnfinishedAt > MaxHistoryDelay);
 
     protected override async Task OnParametersSetAsync()
     {
         // Blazor reuses the component when the user navigates to another execution.
-        if (Name != named) (run, job, seen, problem, looked, attempts, hasFailed, isSkipped) = (null, null, null, null, false, 0, false, false);
-        named = Name;
+        if (Name != loadedName) (run, job, lastAttemptStates, problem, hasLoaded, expectedAttemptCount, hasFailed, isSkipped) = (null, null, null, null, false, 0, false, false);
+        loadedName = Name;
         await ReadAsync();
-        looked = true;
+        hasLoaded = true;
     }
 
     // Reloads whenever an attempt's state changes, until the execution is fully recorded.
     protected override async Task RefreshAsync()
     {
-        if (IsOver) return;
+        if (IsFullyRecorded) return;
         var open = ExecutionId.TryParse(Name, out var id) ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id) : null;
         var now = open is null ? "" : string.Join(",", open.Attempts.Select(a => $"{a.Id.Number}{a.State}"));
-        if (open is not null) (attempts, openAt) = (Math.Max(attempts, open.Attempts.Length), Clock.GetUtcNow());
-        if (now == seen && run is not null && open is not null) return;
-        seen = now;
+        if (open is not null) (expectedAttemptCount, lastSeenUnfinishedAt) = (Math.Max(expectedAttemptCount, open.Attempts.Length), Clock.GetUtcNow());
+        if (now == lastAttemptStates && run is not null && open is not null) return;
+        lastAttemptStates = now;
         await ReadAsync();
     }
 
@@ -104,8 +104,8 @@ public sealed partial class ExecutionPage
         {
             var found = await Client.FindExecutionAsync(id, CancellationToken.None);
             if (Name != asked) return;
-            run = (found is not null && CallerContext.Caller is { IsLimited: true } ? new JobChains(Jobs.Current.Find).Redact(found) : found) ?? run;
-            if (run is not null) Choose();
+            run = (found is not null && CallerContext.Caller is { IsLimitedToLabels: true } ? new JobChains(Jobs.Current.Find).Redact(found) : found) ?? run;
+            if (run is not null) SelectAttempt();
             hasFailed |= run is { Outcome: not (null or Outcome.Succeeded) };
             job = Jobs.Current.Find(id.Job);
             problem = null;
@@ -123,12 +123,12 @@ public sealed partial class ExecutionPage
     }
 
     // Keeps the selected attempt until a later one starts.
-    private void Choose()
+    private void SelectAttempt()
     {
-        var begun = Begun.ToList();
+        var begun = StartedAttempts.ToList();
         var latest = begun.Count == 0 ? 0 : begun.Max(a => a.Id.Number);
-        if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked) shown = asked.Id;
-        else if ((Shown is null || shown.Number < latest) && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now) shown = now.Id;
+        if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked) selectedAttemptId = asked.Id;
+        else if ((SelectedAttempt is null || selectedAttemptId.Number < latest) && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now) selectedAttemptId = now.Id;
     }
 
     private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
@@ -139,6 +139,6 @@ public sealed partial class ExecutionPage
 
     private Task RunAgainAsync() => Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog>
     {
-        { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.Outcome is null ? null : Place },
+        { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.Outcome is null ? null : OriginalExecutionId },
     });
 }

@@ -22,12 +22,12 @@ public sealed partial class JobPage
         [("", "Runs"), ("why", "Why"), ("grid", "Run grid"), ("backfill", "Backfill"), ("definition", "Definition")];
 
     // How long an audit record may lag behind the change that it describes.
-    private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan MaxAuditDelay = TimeSpan.FromSeconds(3);
 
     private JobView? job;
-    private JobProblem? hindrance;
+    private JobProblem? blocker;
     private ImmutableArray<JobId> pausedUpstream = [];
-    private bool looked;
+    private bool hasLoaded;
 
     [Inject]
     private AuditReader Audit { get; set; } = null!;
@@ -69,7 +69,7 @@ public sealed partial class JobPage
     private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key switch
     {
         "backfill" => job?.Backfill is not null || CanBackfill,
-        "grid" => AskedTab == "grid" || job is { Followers.IsEmpty: false } or { Definition.Schedule: AfterSchedule },
+        "grid" => AskedTab == "grid" || job is { Dependents.IsEmpty: false } or { Definition.Schedule: AfterSchedule },
         _ => true,
     });
 
@@ -79,16 +79,16 @@ public sealed partial class JobPage
 
     private JobId Id { get; set; }
 
-    private string Segment => Uri.EscapeDataString(Name);
+    private string EscapedName => Uri.EscapeDataString(Name);
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
+    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(RerenderAsync));
 
     // Uses the read model, and asks the scheduler only for a job that is not in it yet.
     protected override async Task OnParametersSetAsync()
     {
         if (!JobId.TryOf(Name, out var id))
         {
-            (Id, job, looked) = (default, null, true);
+            (Id, job, hasLoaded) = (default, null, true);
             return;
         }
 
@@ -106,14 +106,14 @@ public sealed partial class JobPage
             }
         }
 
-        looked = true;
-        NoteChange();
+        hasLoaded = true;
+        UpdateBlockers();
     }
 
-    private void NoteChange()
+    private void UpdateBlockers()
     {
-        hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Find(job);
-        pausedUpstream = job is null ? [] : PausedUpstream.Of(job, Jobs.Current.Find);
+        blocker = job is null ? null : Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow()).Find(job);
+        pausedUpstream = job is null ? [] : PausedUpstream.Find(job, Jobs.Current.Find);
     }
 
     protected override Task RefreshAsync()
@@ -122,18 +122,18 @@ public sealed partial class JobPage
         // A job that was just created may not be in the read model yet.
         if (Jobs.Current.Find(Id) is { } found) job = found;
         else if (job is not null && Jobs.Current is { Complete: true, StaleSince: null } && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)) job = null;
-        NoteChange();
+        UpdateBlockers();
         return Task.CompletedTask;
     }
 
     // Triggers another reload of the audit list, because a change's outcome is recorded shortly after it becomes visible.
-    private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > RecordWithin;
+    private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > MaxAuditDelay;
 
-    private string TabAddress(string key) => $"jobs/{Segment}{(key.Length == 0 ? "" : "?tab=" + key)}";
+    private string TabAddress(string key) => $"jobs/{EscapedName}{(key.Length == 0 ? "" : "?tab=" + key)}";
 
     private Task RunAsync() => Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
 
-    private async Task AskAsync(BulkKind kind)
+    private async Task ShowActionDialogAsync(BulkKind kind)
     {
         var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, 1), new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } });
         if (kind == BulkKind.Delete && await dialog.Result is { Data: true }) Navigation.NavigateInScope("jobs");

@@ -19,12 +19,12 @@ namespace Dcron.Ui.Pages;
 public sealed partial class JobsPage
 {
     private readonly HashSet<JobId> picked = [];
-    private readonly Queue<string> asked = new();
-    private ShownJobs shown = null!;
-    private Virtualize<JobListRow>? rest;
+    private readonly Queue<string> pendingUrls = new();
+    private ShownJobs jobList = null!;
+    private Virtualize<JobListRow>? virtualizedRows;
     private DateTimeOffset now;
-    private bool reaching;
-    private JobBlockers hindrances = JobBlockers.None;
+    private bool isPointerOverList;
+    private JobBlockers blockers = JobBlockers.None;
 
     [Inject]
     private CallerContext CallerContext { get; set; } = null!;
@@ -56,7 +56,7 @@ public sealed partial class JobsPage
 
     private bool MayPick => CallerContext.May(Right.Operate);
 
-    private IEnumerable<BulkKind> Orders =>
+    private IEnumerable<BulkKind> BulkActions =>
         Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.May(Right.Edit));
 
     private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
@@ -65,67 +65,67 @@ public sealed partial class JobsPage
     {
         get
         {
-            var summary = Summaries.Of(shown.Query.Label);
+            var summary = Summaries.GetSummary(jobList.Query.Label);
             var running = summary.ByState.GetValueOrDefault("running");
             return [(null, summary.Health.Total), (ShownJobs.Failing, summary.Failing.Count), ("running", running), ("paused", summary.Paused)];
         }
     }
 
-    private string Found => shown.Query == JobQuery.All with { Sort = shown.Query.Sort, Descending = shown.Query.Descending } ? "" : $"{Number(shown.Total)} of {Number(Jobs.Current.Count)}";
+    private string MatchCountText => jobList.Query == JobQuery.All with { Sort = jobList.Query.Sort, Descending = jobList.Query.Descending } ? "" : $"{FormatCount(jobList.Total)} of {FormatCount(Jobs.Current.Count)}";
 
     protected override void OnInitialized()
     {
-        shown = new ShownJobs(Jobs, Summaries, Clock);
-        hindrances = Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow());
+        jobList = new ShownJobs(Jobs, Summaries, Clock);
+        blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
         now = ThisSecond();
     }
 
     protected override Task OnParametersSetAsync()
     {
         // Ignore the page's own navigations, which can arrive after the next keystroke and would revert it.
-        var mine = asked.Contains(Navigation.Uri);
-        while (mine && asked.Dequeue() != Navigation.Uri)
+        var mine = pendingUrls.Contains(Navigation.Uri);
+        while (mine && pendingUrls.Dequeue() != Navigation.Uri)
         {
             // Earlier URLs are superseded.
         }
 
-        if (!mine) Show(JobsAddress.Read(Navigation.Uri));
-        return rest?.RefreshDataAsync() ?? Task.CompletedTask;
+        if (!mine) ApplyQuery(JobsAddress.Parse(Navigation.Uri));
+        return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
-    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
+    protected override IDisposable? Subscribe() => Jobs.Watch(RerenderAsync).And(Ticker.Watch(RerenderAsync));
 
     protected override async Task RefreshAsync()
     {
         now = ThisSecond();
-        hindrances = Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow());
-        shown.Held = reaching || picked.Count > 0;
-        if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
+        blockers = Cluster.GetBlockers(Jobs.Current, Clock.GetUtcNow());
+        jobList.IsOrderHeld = isPointerOverList || picked.Count > 0;
+        if (jobList.ReorderIfDue() && virtualizedRows is not null) await virtualizedRows.RefreshDataAsync();
     }
 
-    private void Go(JobQuery query)
+    private void NavigateToQuery(JobQuery query)
     {
         // Typing replaces the history entry instead of adding one per keystroke.
-        var typing = query with { Text = null } == shown.Query with { Text = null };
-        Show(query);
-        var address = Navigation.ToAbsoluteUri(JobsAddress.Of(query)).AbsoluteUri;
+        var typing = query with { Text = null } == jobList.Query with { Text = null };
+        ApplyQuery(query);
+        var address = Navigation.ToAbsoluteUri(JobsAddress.FromQuery(query)).AbsoluteUri;
         if (address == Navigation.Uri) return;
-        asked.Enqueue(address);
+        pendingUrls.Enqueue(address);
         Navigation.NavigateTo(address, replace: typing);
     }
 
-    private void Show(JobQuery query)
+    private void ApplyQuery(JobQuery query)
     {
-        var before = shown.Query;
-        shown.Show(query);
+        var before = jobList.Query;
+        jobList.SetQuery(query);
         // Deselect jobs that the filter hides, so that a bulk action does not change them.
-        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(shown.All().Select(j => j.Definition.Name));
+        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
     }
 
     private Task ToggleAsync(JobListRow group)
     {
-        shown.Toggle(group);
-        return rest?.RefreshDataAsync() ?? Task.CompletedTask;
+        jobList.Toggle(group);
+        return virtualizedRows?.RefreshDataAsync() ?? Task.CompletedTask;
     }
 
     private bool IsPicked(JobListRow row) => row.Jobs.All(j => picked.Contains(j.Definition.Name));
@@ -136,18 +136,18 @@ public sealed partial class JobsPage
         else picked.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
     }
 
-    private void PickTop(ChangeEventArgs change)
+    private void PickInitialRows(ChangeEventArgs change)
     {
-        if (change.Value is true) picked.UnionWith(shown.Top.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
+        if (change.Value is true) picked.UnionWith(jobList.InitialRows.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
         else picked.Clear();
     }
 
-    private void PickAll() => picked.UnionWith(shown.All().Select(j => j.Definition.Name));
+    private void PickAll() => picked.UnionWith(jobList.GetMatchingJobs().Select(j => j.Definition.Name));
 
-    private async Task OrderAsync(BulkKind kind)
+    private async Task ShowBulkDialogAsync(BulkKind kind)
     {
-        var picture = Jobs.Current;
-        var jobs = picked.Order().Select(picture.Find).OfType<JobView>().ToList();
+        var readModel = Jobs.Current;
+        var jobs = picked.Order().Select(readModel.Find).OfType<JobView>().ToList();
         var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, jobs } };
         var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, jobs.Count), parameters);
         if (await dialog.Result is { Canceled: false }) picked.Clear();
@@ -159,5 +159,5 @@ public sealed partial class JobsPage
     // Truncated to seconds, so that rows do not render again within the same second.
     private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());
 
-    private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
+    private static string FormatCount(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
 }

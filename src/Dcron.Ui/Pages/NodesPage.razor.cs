@@ -11,14 +11,14 @@ namespace Dcron.Ui.Pages;
 /// <summary>Lists the nodes with their load, and lets administrators drain them.</summary>
 public sealed partial class NodesPage
 {
-    private const int EverySeconds = 2;
+    private const int PollIntervalSeconds = 2;
     private const int PageSize = 100;
 
-    private readonly Queue<string?> keptInAddress = new();
-    private string? typed;
-    private int shown = PageSize;
-    private IReadOnlyList<NodeView>? heard;
-    private int beats;
+    private readonly Queue<string?> pendingSearchTexts = new();
+    private string? searchText;
+    private int visibleCount = PageSize;
+    private IReadOnlyList<NodeView>? polledNodes;
+    private int ticks;
 
     [Inject]
     private NodeAdmission Admission { get; set; } = null!;
@@ -64,43 +64,43 @@ public sealed partial class NodesPage
     {
         get
         {
-            if (Status is not null) yield return (Status, With("status", null));
-            if (Role is not null) yield return (Role, With("role", null));
-            foreach (var tag in Tags ?? []) yield return (tag.EndsWith('=') ? $"no {tag[..^1]}" : tag, With("tag", Tags!.Except([tag]).ToArray()));
-            if (Group is not null) yield return ($"by {Group}", With("group", null));
+            if (Status is not null) yield return (Status, WithParameter("status", null));
+            if (Role is not null) yield return (Role, WithParameter("role", null));
+            foreach (var tag in Tags ?? []) yield return (tag.EndsWith('=') ? $"no {tag[..^1]}" : tag, WithParameter("tag", Tags!.Except([tag]).ToArray()));
+            if (Group is not null) yield return ($"by {Group}", WithParameter("group", null));
         }
     }
 
-    private IReadOnlyList<NodeView> Nodes => heard ?? Cluster.Current?.Members ?? [];
+    private IReadOnlyList<NodeView> Nodes => polledNodes ?? Cluster.Current?.Members ?? [];
 
     // Polls, because node load publishes no updates. The node directory answers without a scheduler.
-    protected override IDisposable? Subscribe() => Cluster.Watch(ShowAsync).And(Ticker.Watch(() => ++beats % EverySeconds == 0 ? ShowAsync() : Task.CompletedTask));
+    protected override IDisposable? Subscribe() => Cluster.Watch(RerenderAsync).And(Ticker.Watch(() => ++ticks % PollIntervalSeconds == 0 ? RerenderAsync() : Task.CompletedTask));
 
-    protected override async Task RefreshAsync() => heard = await Client.ListNodesAsync(CancellationToken.None);
+    protected override async Task RefreshAsync() => polledNodes = await Client.ListNodesAsync(CancellationToken.None);
 
     // The URL lags behind typing, and must not revert newer keystrokes.
     protected override void OnParametersSet()
     {
-        while (keptInAddress.Contains(Text) && keptInAddress.Peek() != Text) keptInAddress.Dequeue();
-        if (keptInAddress.Contains(Text)) return;
-        keptInAddress.Clear();
-        keptInAddress.Enqueue(typed = Text);
+        while (pendingSearchTexts.Contains(Text) && pendingSearchTexts.Peek() != Text) pendingSearchTexts.Dequeue();
+        if (pendingSearchTexts.Contains(Text)) return;
+        pendingSearchTexts.Clear();
+        pendingSearchTexts.Enqueue(searchText = Text);
     }
 
-    private void KeepTyped()
+    private void SaveSearchInUrl()
     {
-        var text = typed is "" ? null : typed;
-        keptInAddress.Enqueue(text);
-        Navigation.NavigateTo(With("q", text), replace: true);
+        var text = searchText is "" ? null : searchText;
+        pendingSearchTexts.Enqueue(text);
+        Navigation.NavigateTo(WithParameter("q", text), replace: true);
     }
 
-    private string With(string parameter, object? value) => Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { [parameter] = value });
+    private string WithParameter(string parameter, object? value) => Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { [parameter] = value });
 
     private string WithTag(string tag) =>
         Navigation.GetUriWithQueryParameters(new Dictionary<string, object?> { ["tag"] = (Tags ?? []).Union([tag]).ToArray(), ["group"] = null });
 
-    private string Counted(int found) => $"{(found == Nodes.Count ? "" : $"{found:#,0} of ")}{Nodes.Count:#,0} {(Nodes.Count == 1 ? "node" : "nodes")}";
+    private string FormatNodeCount(int found) => $"{(found == Nodes.Count ? "" : $"{found:#,0} of ")}{Nodes.Count:#,0} {(Nodes.Count == 1 ? "node" : "nodes")}";
 
-    private Task TurnAsync(NodeView node) => Dialogs.ShowAsync<DrainDialog>(
+    private Task ShowDrainDialogAsync(NodeView node) => Dialogs.ShowAsync<DrainDialog>(
         node.Drain is null ? $"Drain {node.Name}" : $"Undrain {node.Name}", new DialogParameters<DrainDialog> { { d => d.Node, node } });
 }

@@ -18,14 +18,14 @@ public sealed partial class TimelinePage
 {
     private const int MaxListed = 50;
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
-    private static readonly TimeSpan BetweenReads = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RefreshInterval = TimeSpan.FromSeconds(10);
 
     private TimeWindow? window;
-    private (TimeWindow, TimelineFilter)? drawn;
+    private (TimeWindow, TimelineFilter)? loadedQuery;
     private TimelineFilter filter = TimelineFilter.None;
     private IReadOnlyList<JobId?> jobs = [null];
     private TimelineStep? sum;
-    private string? wrong;
+    private string? parameterError;
     private string? problem;
     private TimelineView? view;
     private IReadOnlyList<TimelineStep> bars = [];
@@ -70,33 +70,33 @@ public sealed partial class TimelinePage
     [SupplyParameterFromQuery(Name = "outcome")]
     private string? OutcomeText { get; set; }
 
-    private bool IsListed => Window.Date is null || filter.Outcome is not null;
+    private bool ShowsRunList => Window.Date is null || filter.Outcome is not null;
 
-    private TimeWindow Window => window ?? TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer)!;
+    private TimeWindow Window => window ?? TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer)!;
 
     private TimeSpan BarWidth => Window.Date is null ? Window.Step : TimeSpan.FromMinutes(15);
 
-    private TimeSpan Marks => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
+    private TimeSpan AxisLabelInterval => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
 
-    private string Numbers => filter.Outcome is null ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned") : "";
+    private string CountsText => filter.Outcome is null ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned") : "";
 
-    protected override IDisposable? Subscribe() => Ticker.Watch(() => Window.To > readAt && Clock.GetUtcNow() - readAt > BetweenReads ? ShowAsync() : Task.CompletedTask);
+    protected override IDisposable? Subscribe() => Ticker.Watch(() => Window.To > readAt && Clock.GetUtcNow() - readAt > RefreshInterval ? RerenderAsync() : Task.CompletedTask);
 
     protected override Task OnParametersSetAsync()
     {
-        window = TimeWindow.Of(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
-        filter = TimelineFilter.Read(JobText, LabelText, OutcomeText, out wrong);
-        jobs = filter.JobsIn(Jobs.Current);
+        window = TimeWindow.Parse(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
+        filter = TimelineFilter.Parse(JobText, LabelText, OutcomeText, out parameterError);
+        jobs = filter.GetJobsToQuery(Jobs.Current);
         if (jobs.Count > TimelineFilter.MaxJobs)
-            (wrong, filter, jobs) = ($"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
-        if (window is null) wrong = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
+            (parameterError, filter, jobs) = ($"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
+        if (window is null) parameterError = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
         return ReadAsync();
     }
 
     protected override Task RefreshAsync()
     {
         // The default window moves to the next day at midnight.
-        if (DayText is null && HourText is null && MinuteText is null) window = TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer);
+        if (DayText is null && HourText is null && MinuteText is null) window = TimeWindow.Parse(null, null, null, Clock.GetUtcNow(), Viewer);
         return ReadAsync();
     }
 
@@ -108,19 +108,19 @@ public sealed partial class TimelinePage
         try
         {
             var read = await Timelines.SumAsync(asked, of);
-            var (ran, comes) = IsListed ? await ListAsync(asked, of, only.Outcome) : ([], []);
+            var (ran, comes) = ShowsRunList ? await ListAsync(asked, of, only.Outcome) : ([], []);
             if (asked != Window || only != filter) return;
-            (sum, view) = (StepWords.Join([.. read.Steps]), read with { Steps = [.. read.Steps.Select(only.Narrow)] });
-            (ended, due, problem, drawn) = (ran, comes, null, (asked, only));
-            running = only.Outcome is null ? [.. of.SelectMany(job => asked.RunningIn(Jobs.Current, job))] : [];
-            bars = asked.Date is null ? view.Steps : view.Steps.Joined((int)(BarWidth / read.Step));
+            (sum, view) = (StepWords.Merge([.. read.Steps]), read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] });
+            (ended, due, problem, loadedQuery) = (ran, comes, null, (asked, only));
+            running = only.Outcome is null ? [.. of.SelectMany(job => asked.GetRunningExecutions(Jobs.Current, job))] : [];
+            bars = asked.Date is null ? view.Steps : view.Steps.MergeEvery((int)(BarWidth / read.Step));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             if (asked != Window || only != filter) return;
             problem = e.Message;
             // Discard earlier data if it belongs to another window or filter.
-            if (drawn != (asked, only)) view = null;
+            if (loadedQuery != (asked, only)) view = null;
         }
     }
 
@@ -131,11 +131,11 @@ public sealed partial class TimelinePage
         {
             var query = new ExecutionQuery { Job = job, From = asked.From, To = asked.To.AddSeconds(-1), Outcomes = outcome is { } one ? [one] : [] };
             ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None)).Items);
-            if (outcome is null) comes.AddRange(await Timeline.DueAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None));
+            if (outcome is null) comes.AddRange(await Timeline.ListDueJobsAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None));
         }
 
         return ([.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)], [.. comes.OrderBy(job => job.First).Take(MaxListed)]);
     }
 
-    private string With(string address) => filter.AddTo(address);
+    private string WithFilter(string address) => filter.AddTo(address);
 }

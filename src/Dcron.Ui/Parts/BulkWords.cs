@@ -23,8 +23,8 @@ internal static class BulkWords
 
     public static string Title(BulkKind kind, int count) => kind switch
     {
-        BulkKind.Run => $"Run {Jobs(count)} now",
-        _ => $"{kind} {Jobs(count)}",
+        BulkKind.Run => $"Run {JobCount(count)} now",
+        _ => $"{kind} {JobCount(count)}",
     };
 
     public static string Consequence(BulkKind kind, int count) => (kind, count) switch
@@ -39,5 +39,5 @@ internal static class BulkWords
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "No description is defined for this action."),
     };
 
-    public static string Jobs(int count) => count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";
+    public static string JobCount(int count) => count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";
 }

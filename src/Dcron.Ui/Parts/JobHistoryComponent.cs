@@ -14,12 +14,12 @@ public abstract class JobHistoryComponent<T> : LiveComponent
 {
     // A result reaches the history shortly after it reaches the read model.
     private static readonly TimeSpan RecordLag = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan Calm = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan IdleRefreshInterval = TimeSpan.FromSeconds(30);
 
     private IReadOnlyList<JobId> watched = [];
-    private DateTimeOffset notBefore = DateTimeOffset.MaxValue, atTheLatest;
-    private object? asked;
-    private int fingerprint, reads;
+    private DateTimeOffset earliestReloadAt = DateTimeOffset.MaxValue, latestReloadAt;
+    private object? loadedKey;
+    private int fingerprint, latestRequestId;
 
     [Inject]
     protected IDcronClient Client { get; set; } = null!;
@@ -41,19 +41,19 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     protected bool HasRead { get; private set; }
 
     /// <summary>The parameters that decide what is read. When they change, the old result is discarded.</summary>
-    protected abstract object Question { get; }
+    protected abstract object QueryKey { get; }
 
     /// <summary>The result, and the jobs whose changes may alter it.</summary>
     protected abstract Task<(T? Found, IEnumerable<JobId> Watched)> ReadAsync(JobReadModel jobs);
 
     protected virtual Task OnReadAsync() => Task.CompletedTask;
 
-    protected sealed override IDisposable? Subscribe() => Ticker.Watch(() => Clock.GetUtcNow() >= notBefore ? ShowAsync() : Task.CompletedTask);
+    protected sealed override IDisposable? Subscribe() => Ticker.Watch(() => Clock.GetUtcNow() >= earliestReloadAt ? RerenderAsync() : Task.CompletedTask);
 
     protected sealed override async Task OnParametersSetAsync()
     {
-        if (Question.Equals(asked)) return;
-        (asked, Found, Problem, HasRead) = (Question, null, null, false);
+        if (QueryKey.Equals(loadedKey)) return;
+        (loadedKey, Found, Problem, HasRead) = (QueryKey, null, null, false);
         // Skip prerendering, which would load the data twice.
         if (RendererInfo.IsInteractive) await ReadNowAsync();
     }
@@ -62,7 +62,7 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     {
         try
         {
-            if (Clock.GetUtcNow() >= notBefore && (Clock.GetUtcNow() >= atTheLatest || FingerprintOf(Projection.Current) != fingerprint)) await ReadNowAsync();
+            if (Clock.GetUtcNow() >= earliestReloadAt && (Clock.GetUtcNow() >= latestReloadAt || FingerprintOf(Projection.Current) != fingerprint)) await ReadNowAsync();
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
@@ -72,28 +72,28 @@ public abstract class JobHistoryComponent<T> : LiveComponent
 
     protected async Task ReadNowAsync()
     {
-        var (read, began, before) = (++reads, Clock.GetUtcNow(), fingerprint);
-        notBefore = DateTimeOffset.MaxValue;
+        var (read, began, before) = (++latestRequestId, Clock.GetUtcNow(), fingerprint);
+        earliestReloadAt = DateTimeOffset.MaxValue;
         try
         {
             var jobs = await Projection.FreshAsync(CancellationToken.None);
             var (found, names) = await ReadAsync(jobs);
-            if (read != reads) return;
+            if (read != latestRequestId) return;
             (Found, Problem, HasRead, watched) = (found, null, true, [.. names]);
             fingerprint = FingerprintOf(jobs);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException or TooManyDueTimesException)
         {
-            if (read != reads) return;
+            if (read != latestRequestId) return;
             Problem = e.Message;
         }
 
         // The slower a read is, the less often it is repeated.
         var now = Clock.GetUtcNow();
-        (notBefore, atTheLatest) = (now + (3 * (now - began)), now + (Problem is not null || fingerprint != before ? RecordLag : Calm));
+        (earliestReloadAt, latestReloadAt) = (now + (3 * (now - began)), now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval));
         await OnReadAsync();
     }
 
     private int FingerprintOf(JobReadModel jobs) => watched.Select(jobs.Find).Aggregate(
-        0, (hash, job) => HashCode.Combine(hash, job?.Revision, job?.Pause, job?.Open.Length, job?.Runs, job?.Last.FirstOrDefault()));
+        0, (hash, job) => HashCode.Combine(hash, job?.Revision, job?.Pause, job?.Open.Length, job?.IsRunning, job?.Last.FirstOrDefault()));
 }

@@ -12,52 +12,52 @@ internal static class JobWords
     /// <summary>The style and text of a job's status badge.</summary>
     /// <param name="hindrance">Why the job cannot run, or null if it can.</param>
     public static (string Kind, string Words) Status(JobView job, JobProblem? hindrance = null, bool isUpstreamPaused = false) =>
-        (job.State, JobFindings.Of(job, null)) switch
+        (job.State, JobFindings.Evaluate(job, null)) switch
         {
             ("quarantined", _) => ("bad", "Quarantined"),
             ("paused", null) => ("stopped", "Paused"),
             ("paused", _) => ("bad", "Paused automatically"),
             ("running", null) => ("run", "Running"),
             ("running", { Finding.Code: "failed" or "lost" }) => ("bad", "Running again"),
-            ("running", { } problem) => ("bad", problem.What.Capital()),
-            _ when hindrance is not null => ("warn", Hindered(hindrance)),
-            (_, { } problem) => (FindingStyles.Kind(problem), problem.What.Capital()),
+            ("running", { } problem) => ("bad", problem.StatusText.Capitalize()),
+            _ when hindrance is not null => ("warn", BlockerLabel(hindrance)),
+            (_, { } problem) => (FindingStyles.Kind(problem), problem.StatusText.Capitalize()),
             _ when isUpstreamPaused => ("stopped", "Upstream job paused"),
             _ when job.Recent.IsFlapping() => ("warn", "Flapping"),
             ("idle", _) => ("skip", "Idle"),
-            _ => Failed(job) ? ("warn", "Last run failed") : ("ok", "Scheduled"),
+            _ => HasLastRunFailed(job) ? ("warn", "Last run failed") : ("ok", "Scheduled"),
         };
 
     /// <summary>The reason for the status, or empty if there is none.</summary>
-    public static string Why(JobView job, JobProblem? hindrance)
+    public static string StatusReason(JobView job, JobProblem? hindrance)
     {
         if (job.Pause is { } pause && job.Fault is null) return Paused(pause);
-        if ((JobFindings.Of(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause) return cause;
+        if ((JobFindings.Evaluate(job, hindrance)?.Finding.Cause ?? hindrance?.Cause) is { } cause) return cause;
         return job.Recent.IsFlapping() ? Flapping(job) : "";
     }
 
     /// <summary>Describes a failing job's current activity, because an alert outlasts the run that caused it.</summary>
-    public static string Remark(JobView job, DateTimeOffset now) => job switch
+    public static string DescribeActivity(JobView job, DateTimeOffset now) => job switch
     {
-        { Runs: true } => $"running for {Times.Length(job.Open.Max(run => RunWords.Length(run, now)) ?? TimeSpan.Zero)}",
+        { IsRunning: true } => $"running for {Times.Duration(job.Open.Max(run => RunWords.Duration(run, now)) ?? TimeSpan.Zero)}",
         _ when job.Last.FirstOrDefault(last => last.Outcome != Outcome.Skipped) is { Outcome: Outcome.Cancelled } => "killed; listed until a run succeeds",
         _ when job.Recent.IsFlapping() => "flapping",
         { ConsecutiveFailures: > 1 and var count } => $"{count:N0} failures in a row",
         _ => "",
     };
 
-    public static string Flapping(JobView job) => $"failed {job.Recent.Failures()} of its last {job.Recent.Count} runs";
+    public static string Flapping(JobView job) => $"failed {job.Recent.CountFailures()} of its last {job.Recent.Count} runs";
 
     /// <summary>The display name, which omits the hash of a watched crontab line.</summary>
-    public static string Name(JobDefinition job) => job.Crontab is null ? job.Name.Value : WatchedNames.ShortOf(job.Name.Value);
+    public static string Name(JobDefinition job) => job.Crontab is null ? job.Name.Value : WatchedNames.GetShortName(job.Name.Value);
 
-    public static string Hindered(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
+    public static string BlockerLabel(JobProblem hindrance) => hindrance.Reason == MissReason.Unreported ? "Unreported" : "Cannot run";
 
     public static string Schedule(JobDefinition job) =>
-        job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Of(job.Schedule);
+        job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Describe(job.Schedule);
 
     // Skipped and cancelled runs do not count as failures.
-    public static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
+    public static bool HasLastRunFailed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
     public static string Paused(Pause pause)
     {

@@ -10,7 +10,7 @@ internal static class JobsAddress
 {
     private static readonly (string Word, JobSort Sort)[] Sorts = [("name", JobSort.Name), ("next", JobSort.Next), ("last", JobSort.Last), ("state", JobSort.State)];
 
-    public static string Of(JobQuery query)
+    public static string FromQuery(JobQuery query)
     {
         var parts = new QueryBuilder();
         Add("q", query.Text);
@@ -29,7 +29,7 @@ internal static class JobsAddress
     }
 
     /// <summary>Missing or invalid parameters are ignored.</summary>
-    public static JobQuery Read(string address)
+    public static JobQuery Parse(string address)
     {
         var parts = QueryHelpers.ParseQuery(new Uri(address, UriKind.Absolute).Query);
         return new JobQuery(

@@ -15,7 +15,7 @@ internal static class LabelScope
             : null;
 
     public static bool IsInScope(this NavigationManager navigation, JobReadModel jobs, JobId job) =>
-        navigation.Label() is not { } label || (jobs.Find(job) is { } view && label.IsOn(view.Definition));
+        navigation.Label() is not { } label || (jobs.Find(job) is { } view && label.IsSetOn(view.Definition));
 
     public static void NavigateInScope(this NavigationManager navigation, string address) =>
         navigation.NavigateTo(navigation.Label() is { } label ? QueryHelpers.AddQueryString(address, "label", label.ToString()) : address);

@@ -8,7 +8,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 {
     private IDisposable? subscription;
     private CancellationTokenRegistration hostStopped;
-    private volatile bool gone;
+    private volatile bool isUnsubscribed;
 
     [CascadingParameter]
     protected Viewer Viewer { get; set; } = Viewer.Unknown;
@@ -24,20 +24,20 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 
     protected override void OnAfterRender(bool firstRender)
     {
-        if (!firstRender || gone) return;
+        if (!firstRender || isUnsubscribed) return;
         subscription = Subscribe();
         // Blazor keeps a disconnected circuit for a reconnect, and does not dispose it with the host.
         hostStopped = HostLifetime.ApplicationStopped.Register(Unsubscribe);
     }
 
     /// <summary>Refreshes and renders the component. Safe to call from any thread.</summary>
-    protected Task ShowAsync() => gone ? Task.CompletedTask : InvokeAsync(async () =>
+    protected Task RerenderAsync() => isUnsubscribed ? Task.CompletedTask : InvokeAsync(async () =>
     {
-        if (gone) return;
+        if (isUnsubscribed) return;
         try
         {
             await RefreshAsync();
-            if (!gone) StateHasChanged();
+            if (!isUnsubscribed) StateHasChanged();
         }
         catch (Exception e)
         {
@@ -56,7 +56,7 @@ public abstract class LiveComponent : ComponentBase, IDisposable
 
     private void Unsubscribe()
     {
-        gone = true;
+        isUnsubscribed = true;
         Interlocked.Exchange(ref subscription, null)?.Dispose();
     }
 }

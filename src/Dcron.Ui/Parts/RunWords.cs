@@ -6,7 +6,7 @@ namespace Dcron.Ui.Parts;
 /// <summary>Display helpers for executions.</summary>
 internal static class RunWords
 {
-    private static readonly AttemptState[] FurthestFirst =
+    private static readonly AttemptState[] StatesByProgress =
         [AttemptState.Running, AttemptState.Revoking, AttemptState.Queued, AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Armed];
 
     public static string Trigger(Trigger trigger) => trigger switch
@@ -28,7 +28,7 @@ internal static class RunWords
     };
 
     /// <summary>The time from the first start to the last finish, or until now. Null if nothing has started.</summary>
-    public static TimeSpan? Length(ExecutionView run, DateTimeOffset now)
+    public static TimeSpan? Duration(ExecutionView run, DateTimeOffset now)
     {
         var started = run.Attempts.Where(a => a.StartedAt is not null).ToList();
         if (started.Count == 0) return null;
@@ -52,5 +52,5 @@ internal static class RunWords
     }
 
     /// <summary>The state of an unfinished execution, which is that of its most advanced attempt.</summary>
-    public static AttemptState State(ExecutionView run) => FurthestFirst.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
+    public static AttemptState State(ExecutionView run) => StatesByProgress.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
 }

@@ -10,40 +10,40 @@ namespace Dcron.Ui.Parts;
 internal static partial class Times
 {
     /// <summary>Date, time and zone.</summary>
-    public static string Full(DateTimeOffset at, Viewer viewer) => $"{In(at, viewer):yyyy-MM-dd HH:mm:ss} {Zone(at, viewer)}";
+    public static string Full(DateTimeOffset at, Viewer viewer) => $"{ToViewerZone(at, viewer):yyyy-MM-dd HH:mm:ss} {Zone(at, viewer)}";
 
     /// <summary>Replaces the UTC timestamps in a cluster message with the viewer's local time, formatted by <see cref="Full"/>.</summary>
-    public static string Told(string sentence, Viewer viewer) =>
+    public static string LocalizeTimestamps(string sentence, Viewer viewer) =>
         Instant().Replace(sentence, found => DateTimeOffset.TryParse(found.Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? Full(at, viewer) : found.Value);
 
     /// <summary>Only the time for today, otherwise the date and time.</summary>
     public static string Short(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
     {
-        var (there, here) = (In(at, viewer), In(now, viewer));
+        var (there, here) = (ToViewerZone(at, viewer), ToViewerZone(now, viewer));
         return there.Date == here.Date ? there.ToString("HH:mm:ss", CultureInfo.InvariantCulture)
             : there.Year == here.Year ? there.ToString("ddd d MMM HH:mm", CultureInfo.InvariantCulture)
             : there.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);
     }
 
     /// <summary>The day, without the time.</summary>
-    public static string Date(DateTimeOffset at, Viewer viewer) => In(at, viewer).ToString("ddd d MMM yyyy", CultureInfo.InvariantCulture);
+    public static string Date(DateTimeOffset at, Viewer viewer) => ToViewerZone(at, viewer).ToString("ddd d MMM yyyy", CultureInfo.InvariantCulture);
 
     /// <summary>The time of day.</summary>
-    public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) => In(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
+    public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) => ToViewerZone(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
 
     /// <summary><c>UTC</c>, or the zone's UTC offset at that instant.</summary>
     public static string Zone(DateTimeOffset at, Viewer viewer) =>
-        viewer.Zone is "UTC" or "Etc/UTC" ? "UTC" : In(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
+        viewer.Zone is "UTC" or "Etc/UTC" ? "UTC" : ToViewerZone(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
 
     /// <summary>The time zone of a job's schedule. Null if it is the viewer's zone, or the schedule does not use one.</summary>
     public static string? OtherZone(JobView? job, Viewer viewer) =>
         job is not null && ScheduleWords.ZoneOf(job.Definition.Schedule) is { } zone && zone != viewer.Zone ? zone : null;
 
     /// <summary>Converts a local time in the zone to UTC.</summary>
-    public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
+    public static DateTimeOffset FromLocal(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
     /// <summary>A relative time in one rounded unit, such as <c>in 4 min</c> or <c>2 h ago</c>.</summary>
-    public static string Away(DateTimeOffset at, DateTimeOffset now)
+    public static string Relative(DateTimeOffset at, DateTimeOffset now)
     {
         var seconds = (long)(at - now).Duration().TotalSeconds;
         if (seconds == 0) return "now";
@@ -53,14 +53,14 @@ internal static partial class Times
     }
 
     /// <summary>Formats an instant for a URL. It uses UTC, so that a link means the same in every time zone.</summary>
-    public static string Link(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
+    public static string ForUrl(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
 
     /// <summary>Parses an instant from a URL. Null if it is invalid.</summary>
-    public static DateTimeOffset? Read(string? text) =>
+    public static DateTimeOffset? ParseInstant(string? text) =>
         DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
 
     /// <summary>One or two units, such as <c>3.2 s</c>, <c>4 min 10 s</c>, <c>2 d 3 h</c>.</summary>
-    public static string Length(TimeSpan length)
+    public static string Duration(TimeSpan length)
     {
         var c = CultureInfo.InvariantCulture;
         return length switch
@@ -69,16 +69,16 @@ internal static partial class Times
             { TotalSeconds: < 1 } => string.Create(c, $"{length.TotalMilliseconds:0} ms"),
             { TotalSeconds: < 10 } => string.Create(c, $"{length.TotalSeconds:0.#} s"),
             { TotalMinutes: < 1 } => string.Create(c, $"{(int)length.TotalSeconds} s"),
-            { TotalHours: < 1 } => Two((int)length.TotalMinutes, "min", length.Seconds, "s"),
-            { TotalDays: < 1 } => Two((int)length.TotalHours, "h", length.Minutes, "min"),
-            _ => Two((int)length.TotalDays, "d", length.Hours, "h"),
+            { TotalHours: < 1 } => FormatTwoUnits((int)length.TotalMinutes, "min", length.Seconds, "s"),
+            { TotalDays: < 1 } => FormatTwoUnits((int)length.TotalHours, "h", length.Minutes, "min"),
+            _ => FormatTwoUnits((int)length.TotalDays, "d", length.Hours, "h"),
         };
 
-        static string Two(int many, string unit, int rest, string smaller) => rest == 0 ? $"{many} {unit}" : $"{many} {unit} {rest} {smaller}";
+        static string FormatTwoUnits(int many, string unit, int rest, string smaller) => rest == 0 ? $"{many} {unit}" : $"{many} {unit} {rest} {smaller}";
     }
 
     [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, Timeout.Infinite)]
     private static partial Regex Instant();
 
-    private static DateTimeOffset In(DateTimeOffset at, Viewer viewer) => TimeZoneInfo.ConvertTime(at, viewer.TimeZone);
+    private static DateTimeOffset ToViewerZone(DateTimeOffset at, Viewer viewer) => TimeZoneInfo.ConvertTime(at, viewer.TimeZone);
 }

@@ -6,7 +6,7 @@ namespace Dcron.Ui.Parts;
 internal static class UiTheme
 {
     // The node serves only Inter's Latin subset. Other scripts use the system's fonts.
-    private static readonly string[] Letters = ["Inter", "system-ui", "sans-serif"];
+    private static readonly string[] FontFamilies = ["Inter", "system-ui", "sans-serif"];
 
     public static readonly MudTheme Theme = new()
     {
@@ -32,7 +32,7 @@ internal static class UiTheme
         LayoutProperties = new LayoutProperties { DefaultBorderRadius = "8px", AppbarHeight = "56px", DrawerWidthLeft = "212px" },
         Typography = new Typography
         {
-            Default = new DefaultTypography { FontFamily = Letters, FontSize = "0.875rem", LineHeight = "1.45", LetterSpacing = "normal" },
+            Default = new DefaultTypography { FontFamily = FontFamilies, FontSize = "0.875rem", LineHeight = "1.45", LetterSpacing = "normal" },
             H1 = new H1Typography { FontSize = "1.5rem", FontWeight = "650", LineHeight = "1.25", LetterSpacing = "-0.015em" },
             H2 = new H2Typography { FontSize = "1.0625rem", FontWeight = "620", LineHeight = "1.3", LetterSpacing = "-0.005em" },
             H6 = new H6Typography { FontSize = "1rem", FontWeight = "620", LineHeight = "1.3", LetterSpacing = "normal" },

@@ -7,13 +7,13 @@ namespace Dcron.Ui.Runs;
 internal sealed class AnsiText
 {
     /// <summary>Longer lines are truncated with an ellipsis.</summary>
-    public const int MaxInLine = 10_000;
+    public const int MaxLineLength = 10_000;
 
     /// <summary>Older lines are dropped beyond this limit, so that an open page cannot exhaust the node's memory.</summary>
     public const int MaxLines = 20_000;
     public const int MaxCharacters = 8_000_000;
 
-    private static readonly string[] Names = ["black", "red", "green", "yellow", "blue", "magenta", "cyan", "white"];
+    private static readonly string[] ColourNames = ["black", "red", "green", "yellow", "blue", "magenta", "cyan", "white"];
 
     private readonly List<AnsiLine> lines = [];
     private readonly List<AnsiSpan> spans = [];
@@ -21,7 +21,7 @@ internal sealed class AnsiText
     private readonly StringBuilder sequence = new();
     private AnsiStyle style;
     private bool inSequence;
-    private bool returned;
+    private bool hasCarriageReturn;
     private int length;
     private int characters;
 
@@ -29,7 +29,7 @@ internal sealed class AnsiText
     public int Dropped { get; private set; }
 
     /// <summary>The complete lines, followed by the incomplete last one.</summary>
-    public IReadOnlyList<AnsiLine> Lines => length == 0 && !returned ? lines : [.. lines, Current()];
+    public IReadOnlyList<AnsiLine> Lines => length == 0 && !hasCarriageReturn ? lines : [.. lines, BuildCurrentLine()];
 
     public void Add(string part)
     {
@@ -37,53 +37,53 @@ internal sealed class AnsiText
         {
             // Nodes replace control characters with Unicode control pictures to keep output printable. Convert them back.
             var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
-            if (inSequence) Continue(c);
+            if (inSequence) ContinueEscapeSequence(c);
             else if (c == '\e')
             {
                 inSequence = true;
                 sequence.Clear();
             }
             else if (c == '\n') EndLine();
-            else if (c == '\r') returned = true;
-            else if (c == '\t' || !char.IsControl(c)) Put(c);
+            else if (c == '\r') hasCarriageReturn = true;
+            else if (c == '\t' || !char.IsControl(c)) AppendCharacter(c);
         }
     }
 
-    private void Put(char c)
+    private void AppendCharacter(char c)
     {
-        if (returned)
+        if (hasCarriageReturn)
         {
             spans.Clear();
             text.Clear();
-            (returned, length) = (false, 0);
+            (hasCarriageReturn, length) = (false, 0);
         }
 
         length++;
-        if (length <= MaxInLine) text.Append(c);
-        else if (length == MaxInLine + 1) text.Append('…');
+        if (length <= MaxLineLength) text.Append(c);
+        else if (length == MaxLineLength + 1) text.Append('…');
     }
 
     private void EndLine()
     {
-        lines.Add(Current());
+        lines.Add(BuildCurrentLine());
         characters += lines[^1].Length;
-        if (lines.Count > MaxLines || characters > MaxCharacters) Drop((lines.Count + 9) / 10);
+        if (lines.Count > MaxLines || characters > MaxCharacters) DropOldestLines((lines.Count + 9) / 10);
         spans.Clear();
         text.Clear();
-        (returned, length) = (false, 0);
+        (hasCarriageReturn, length) = (false, 0);
     }
 
-    private void Drop(int first)
+    private void DropOldestLines(int first)
     {
         for (var i = 0; i < first; i++) characters -= lines[i].Length;
         lines.RemoveRange(0, first);
         Dropped += first;
     }
 
-    private AnsiLine Current() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
+    private AnsiLine BuildCurrentLine() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
 
     // "ESC [ parameters letter" (CSI) carries colours, "ESC ] text" (OSC) sets titles and links and ends with BEL or "ESC \", and "ESC (" or "ESC )" selects a character set with one more character. Any other escape has a single character.
-    private void Continue(char c)
+    private void ContinueEscapeSequence(char c)
     {
         sequence.Append(c);
         if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~')) return;
@@ -97,7 +97,7 @@ internal sealed class AnsiText
         style = style.With([.. sequence.ToString(1, sequence.Length - 2).Split(';').Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0)]);
     }
 
-    private readonly record struct AnsiStyle(bool Bold, bool Faint, bool Italic, bool Underlined, string? Colour, string? Ground)
+    private readonly record struct AnsiStyle(bool Bold, bool Faint, bool Italic, bool Underlined, string? Colour, string? Background)
     {
         public string Classes
         {
@@ -106,7 +106,7 @@ internal sealed class AnsiText
                 string?[] classes =
                 [
                     Bold ? "bold" : null, Faint ? "faint" : null, Italic ? "italic" : null, Underlined ? "underlined" : null,
-                    Colour is null ? null : "ansi-" + Colour, Ground is null ? null : "on-" + Ground,
+                    Colour is null ? null : "ansi-" + Colour, Background is null ? null : "on-" + Background,
                 ];
                 return string.Join(' ', classes.OfType<string>());
             }
@@ -119,8 +119,8 @@ internal sealed class AnsiText
             {
                 if (codes[i] is 38 or 48)
                 {
-                    var (colour, used) = Extended(codes.AsSpan(i + 1));
-                    next = codes[i] == 38 ? next with { Colour = colour } : next with { Ground = colour };
+                    var (colour, used) = ParseExtendedColour(codes.AsSpan(i + 1));
+                    next = codes[i] == 38 ? next with { Colour = colour } : next with { Background = colour };
                     i += used;
                     continue;
                 }
@@ -141,20 +141,20 @@ internal sealed class AnsiText
             22 => this with { Bold = false, Faint = false },
             23 => this with { Italic = false },
             24 => this with { Underlined = false },
-            >= 30 and <= 37 => this with { Colour = Names[code - 30] },
+            >= 30 and <= 37 => this with { Colour = ColourNames[code - 30] },
             39 => this with { Colour = null },
-            >= 40 and <= 47 => this with { Ground = Names[code - 40] },
-            49 => this with { Ground = null },
-            >= 90 and <= 97 => this with { Colour = "bright-" + Names[code - 90] },
-            >= 100 and <= 107 => this with { Ground = Names[code - 100] },
+            >= 40 and <= 47 => this with { Background = ColourNames[code - 40] },
+            49 => this with { Background = null },
+            >= 90 and <= 97 => this with { Colour = "bright-" + ColourNames[code - 90] },
+            >= 100 and <= 107 => this with { Background = ColourNames[code - 100] },
             _ => this,
         };
 
         // Maps a 256-colour or RGB code to the nearest of the 16 colours that both themes support.
-        private static (string? Colour, int Used) Extended(ReadOnlySpan<int> codes) => codes switch
+        private static (string? Colour, int Used) ParseExtendedColour(ReadOnlySpan<int> codes) => codes switch
         {
-            [5, < 8 and var plain, ..] => (Names[plain], 2),
-            [5, < 16 and var bright, ..] => ("bright-" + Names[bright - 8], 2),
+            [5, < 8 and var plain, ..] => (ColourNames[plain], 2),
+            [5, < 16 and var bright, ..] => ("bright-" + ColourNames[bright - 8], 2),
             [5, < 232 and var cube, ..] => (Nearest((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51), 2),
             [5, _, ..] => ("white", 2),
             [2, var red, var green, var blue, ..] => (Nearest(red, green, blue), 4),
@@ -164,7 +164,7 @@ internal sealed class AnsiText
         // The bits of an ANSI colour number are red (1), green (2) and blue (4).
         private static string Nearest(int red, int green, int blue)
         {
-            return Names[Bit(red, 1) | Bit(green, 2) | Bit(blue, 4)];
+            return ColourNames[Bit(red, 1) | Bit(green, 2) | Bit(blue, 4)];
 
             static int Bit(int channel, int bit) => channel > 110 ? bit : 0;
         }
@@ -176,7 +176,7 @@ internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
 {
     public int Length => Spans.Sum(s => s.Text.Length);
 
-    public bool Has(string text) => string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
+    public bool Contains(string text) => string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
 }
 
 /// <param name="Classes">CSS classes of <c>ui.css</c>, or empty for plain text.</param>

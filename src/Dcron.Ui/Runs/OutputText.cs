@@ -14,7 +14,7 @@ internal sealed class OutputText
     private long cutBytes;
 
     // Excludes the truncation markers.
-    private int Written => text.Dropped + text.Lines.Count - gaps;
+    private int ReceivedLineCount => text.Dropped + text.Lines.Count - gaps;
 
     public void Add(OutputPart part)
     {
@@ -25,41 +25,41 @@ internal sealed class OutputText
     }
 
     /// <summary>The lines that contain the text, or all lines if it is empty.</summary>
-    public List<OutputLine> Select(string? wanted)
+    public List<OutputLine> FilterLines(string? wanted)
     {
         var lines = text.Lines.Select((line, index) => new OutputLine(text.Dropped + index, text.Dropped + index < firstGap ? text.Dropped + index + 1 : null, line));
-        return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Has(wanted))];
+        return [.. string.IsNullOrEmpty(wanted) ? lines : lines.Where(l => l.Text.Contains(wanted))];
     }
 
     /// <summary>Describes the number of retained lines and the total.</summary>
-    public string Count => FormattableString.Invariant((text.Dropped, cutBytes) switch
+    public string LineCountText => FormattableString.Invariant((text.Dropped, cutBytes) switch
     {
-        (_, > 0) => (FormattableString)$"{Written - text.Dropped:N0} of about {About(Written + (Written * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
-        (> 0, _) => $"the last {Written - text.Dropped:N0} of {Written:N0} lines",
-        _ => $"{Written:N0} {(Written == 1 ? "line" : "lines")}",
+        (_, > 0) => (FormattableString)$"{ReceivedLineCount - text.Dropped:N0} of about {RoundEstimate(ReceivedLineCount + (ReceivedLineCount * (double)cutBytes / Math.Max(1, keptBytes))):N0} lines",
+        (> 0, _) => $"the last {ReceivedLineCount - text.Dropped:N0} of {ReceivedLineCount:N0} lines",
+        _ => $"{ReceivedLineCount:N0} {(ReceivedLineCount == 1 ? "line" : "lines")}",
     });
 
     /// <summary>A warning that a filter has not seen all lines, or null if none were discarded.</summary>
-    public string? Incomplete => text.Dropped == 0 && cutBytes == 0 ? null
-        : FormattableString.Invariant($"Only {Written - text.Dropped:N0} lines were searched; the others were discarded. ")
+    public string? IncompleteSearchWarning => text.Dropped == 0 && cutBytes == 0 ? null
+        : FormattableString.Invariant($"Only {ReceivedLineCount - text.Dropped:N0} lines were searched; the others were discarded. ")
             + "To keep more, raise dcron.executor.output-limit, or send a full copy elsewhere with the job's copyOutput.";
 
     private void AddGap(long bytes)
     {
-        text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {Size(bytes)} truncated …\e[0m\n");
+        text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {FormatSize(bytes)} truncated …\e[0m\n");
         firstGap = Math.Min(firstGap, text.Dropped + text.Lines.Count - 1);
         gaps++;
         cutBytes += bytes;
     }
 
     // The number of truncated lines is an estimate, so two significant digits are enough.
-    private static double About(double lines)
+    private static double RoundEstimate(double lines)
     {
         var unit = Math.Pow(10, Math.Max(0, Math.Floor(Math.Log10(lines)) - 1));
         return Math.Round(lines / unit) * unit;
     }
 
-    private static string Size(long bytes) => FormattableString.Invariant(bytes switch
+    private static string FormatSize(long bytes) => FormattableString.Invariant(bytes switch
     {
         < 1000 => (FormattableString)$"{bytes} bytes",
         < 1_000_000 => $"{bytes / 1000d:0} kB",
@@ -67,9 +67,9 @@ internal sealed class OutputText
     });
 }
 
-/// <param name="Place">The line's position among the received lines.</param>
+/// <param name="Position">The line's position among the received lines.</param>
 /// <param name="Number">The line number in the full output, or null after a truncated section.</param>
-internal sealed record OutputLine(int Place, int? Number, AnsiLine Text)
+internal sealed record OutputLine(int Position, int? Number, AnsiLine Text)
 {
     public bool IsStderr => Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);
 }

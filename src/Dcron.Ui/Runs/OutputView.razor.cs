@@ -10,20 +10,20 @@ namespace Dcron.Ui.Runs;
 /// <summary>Streams an attempt's output live.</summary>
 public sealed partial class OutputView
 {
-    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(150);
+    private static readonly TimeSpan MinRenderInterval = TimeSpan.FromMilliseconds(150);
 
-    private readonly CancellationTokenSource gone = new();
+    private readonly CancellationTokenSource disposal = new();
     private readonly OutputText text = new();
     private ElementReference screen;
     private List<OutputLine> shown = [];
 
     // Wrapped lines vary in height, which rules out a virtualized list. The last lines are rendered, and more on request.
-    private int room = 500;
-    private string? wanted;
+    private int maxVisibleLines = 500;
+    private string? filterText;
     private string? problem;
     private bool follow = true;
     private bool ended;
-    private bool grown;
+    private bool hasNewOutput;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -41,32 +41,32 @@ public sealed partial class OutputView
     [Parameter]
     public bool IsExcerpt { get; set; }
 
-    private string Count => string.IsNullOrEmpty(wanted) ? text.Count : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.Count}";
+    private string LineCountText => string.IsNullOrEmpty(filterText) ? text.LineCountText : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found in {text.LineCountText}";
 
-    protected override void OnParametersSet() => Select();
+    protected override void OnParametersSet() => UpdateVisibleLines();
 
     protected override bool ShouldRender()
     {
-        Select();
+        UpdateVisibleLines();
         return true;
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
     {
         if (firstRender) _ = ReadAsync();
-        if (!grown || !follow) return;
-        grown = false;
+        if (!hasNewOutput || !follow) return;
+        hasNewOutput = false;
         await Script.InvokeVoidAsync("dcron.scrollToEnd", screen);
     }
 
-    private async Task FollowAgainAsync()
+    private async Task ResumeFollowingAsync()
     {
         if (follow) await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
     }
 
-    private void Widen() => (room, follow) = (room * 5, false);
+    private void ShowEarlierLines() => (maxVisibleLines, follow) = (maxVisibleLines * 5, false);
 
-    private void Select() => shown = IsExcerpt ? [.. text.Select(null).TakeLast(5)] : text.Select(wanted);
+    private void UpdateVisibleLines() => shown = IsExcerpt ? [.. text.FilterLines(null).TakeLast(5)] : text.FilterLines(filterText);
 
     // Renders at most a few times per second, however fast output arrives.
     private async Task ReadAsync()
@@ -74,11 +74,11 @@ public sealed partial class OutputView
         var drawn = Clock.GetTimestamp();
         try
         {
-            await foreach (var part in Client.FollowOutputAsync(Attempt, 0, gone.Token))
+            await foreach (var part in Client.FollowOutputAsync(Attempt, 0, disposal.Token))
             {
                 text.Add(part);
-                grown = true;
-                if (Clock.GetElapsedTime(drawn) < Between) continue;
+                hasNewOutput = true;
+                if (Clock.GetElapsedTime(drawn) < MinRenderInterval) continue;
                 drawn = Clock.GetTimestamp();
                 await InvokeAsync(StateHasChanged);
             }
@@ -99,7 +99,7 @@ public sealed partial class OutputView
 
     public void Dispose()
     {
-        gone.Cancel();
-        gone.Dispose();
+        disposal.Cancel();
+        disposal.Dispose();
     }
 }

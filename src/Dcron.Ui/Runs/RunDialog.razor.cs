@@ -29,7 +29,7 @@ public sealed partial class RunDialog
     private string? problem;
     private bool overriding;
     private bool force;
-    private bool inPlace;
+    private bool useOriginalDueTime;
     private bool sending;
 
     [CascadingParameter]
@@ -62,7 +62,7 @@ public sealed partial class RunDialog
 
     protected override void OnInitialized()
     {
-        inPlace = Again is not null && !Job.Definition.IsLocal;
+        useOriginalDueTime = Again is not null && !Job.Definition.IsLocal;
         foreach (var input in Job.Definition.Inputs)
             inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "") is not SecretNames.Mask and var kept ? kept : "";
         if (!MayOverride) return;
@@ -79,7 +79,7 @@ public sealed partial class RunDialog
         variables.AddRange(inputs);
         // An empty field keeps a default that is masked for this user.
         variables.RemoveRange(Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0).Select(i => i.Variable));
-        foreach (var line in Lines(environment))
+        foreach (var line in SplitLines(environment))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0)
@@ -91,7 +91,7 @@ public sealed partial class RunDialog
             variables[line[..at]] = line[(at + 1)..];
         }
 
-        await SendAsync(new RunOverrides(variables.ToImmutable(), [.. Lines(arguments)]));
+        await SendAsync(new RunOverrides(variables.ToImmutable(), [.. SplitLines(arguments)]));
     }
 
     private async Task SendAsync(RunOverrides overrides)
@@ -103,11 +103,11 @@ public sealed partial class RunDialog
             {
                 Force = force,
                 Overrides = overrides,
-                InPlaceOf = inPlace ? Again : null,
+                InPlaceOf = useOriginalDueTime ? Again : null,
                 By = Viewer.Name,
             };
             var reply = await Client.SendAsync(run, CancellationToken.None);
-            problem = JobReplies.WhyNot(reply);
+            problem = JobReplies.GetError(reply);
             if (reply is not JobReply.RunAccepted accepted) return;
             Dialog.Close();
             Navigation.NavigateInScope("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
@@ -122,5 +122,5 @@ public sealed partial class RunDialog
         }
     }
 
-    private static IEnumerable<string> Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+    private static IEnumerable<string> SplitLines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
 }

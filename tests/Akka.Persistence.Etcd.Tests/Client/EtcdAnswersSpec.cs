@@ -20,7 +20,7 @@ public sealed class EtcdAnswersSpec
     [InlineData(StatusCode.Unavailable, "Error connecting to subchannel.")]
     [InlineData(StatusCode.DeadlineExceeded, "")]
     public void Member_errors_are_retried_on_the_next_endpoint(StatusCode code, string words) =>
-        Assert.True(EtcdFaults.IsPassing(Error(code, words)));
+        Assert.True(EtcdFaults.IsTransient(Error(code, words)));
 
     [Theory]
     [InlineData(StatusCode.PermissionDenied, "etcdserver: permission denied", EtcdFault.Permission)]
@@ -33,9 +33,9 @@ public sealed class EtcdAnswersSpec
     [InlineData(StatusCode.InvalidArgument, "etcdserver: duplicate key given in txn request", EtcdFault.Refused)]
     public void Request_errors_are_not_retried(StatusCode code, string words, EtcdFault fault)
     {
-        Assert.False(EtcdFaults.IsPassing(Error(code, words)));
+        Assert.False(EtcdFaults.IsTransient(Error(code, words)));
         Assert.False(EtcdFaults.IsStaleToken(Error(code, words)));
-        Assert.Equal(fault, EtcdFaults.Of(Error(code, words)));
+        Assert.Equal(fault, EtcdFaults.Classify(Error(code, words)));
     }
 
     [Theory]

@@ -61,7 +61,7 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
         using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 3s, attempt-timeout = 2s"), clock);
         var answers = new Queue<StatusCode>([StatusCode.Unavailable, StatusCode.DeadlineExceeded]);
 
-        var call = connection.CallAsync("A read", (_, _) => Failed<RangeResponse>(answers.Dequeue()));
+        var call = connection.CallAsync("A read", (_, _) => FailedCall<RangeResponse>(answers.Dequeue()));
         clock.Advance(TimeSpan.FromSeconds(2.95));
 
         var e = await Assert.ThrowsAsync<EtcdException>(() => call);
@@ -87,6 +87,6 @@ public sealed class EtcdConnectionSpec(SharedEtcd etcd)
         Assert.Equal(1, attempts);
     }
 
-    private static AsyncUnaryCall<T> Failed<T>(StatusCode status) =>
+    private static AsyncUnaryCall<T> FailedCall<T>(StatusCode status) =>
         new(Task.FromException<T>(new RpcException(new Status(status, ""))), Task.FromResult(new Metadata()), () => new Status(status, ""), () => [], () => { });
 }

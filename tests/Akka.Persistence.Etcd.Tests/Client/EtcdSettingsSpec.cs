@@ -6,7 +6,7 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 
 public sealed class EtcdSettingsSpec
 {
-    private static readonly string[] Local = ["http://127.0.0.1:2379"];
+    private static readonly string[] LocalEndpoints = ["http://127.0.0.1:2379"];
 
     [Theory]
     [InlineData("prefix = x", "prefix is not a setting")]
@@ -17,7 +17,7 @@ public sealed class EtcdSettingsSpec
     [InlineData("deadline = 1s", "shorter than attempt-timeout")]
     [InlineData("attempt-timeout = 0s", "attempt-timeout must be greater than zero")]
     public void Rejects_an_invalid_setting_and_names_it(string setting, string words) =>
-        Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(Local, setting)).Message);
+        Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(LocalEndpoints, setting)).Message);
 
     [Theory]
     [InlineData(new string[] { }, "endpoints is empty")]
@@ -27,7 +27,7 @@ public sealed class EtcdSettingsSpec
         Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(endpoints)).Message);
 
     [Fact]
-    public void Does_not_print_the_password() => Assert.DoesNotContain("secret", Settings.For(Local, "username = u, password = secret").ToString());
+    public void Does_not_print_the_password() => Assert.DoesNotContain("secret", Settings.For(LocalEndpoints, "username = u, password = secret").ToString());
 
     [Theory]
     [InlineData("max-operation = 100", "max-operation is not a setting")]

@@ -10,21 +10,21 @@ namespace Akka.Persistence.Etcd.Tests.Client;
 /// <summary>Token renewal after an etcd with authentication restarts and loses its tokens.</summary>
 public sealed class EtcdTokenSpec
 {
-    private static readonly RangeRequest Read = new() { Key = ByteString.CopyFromUtf8("akka/none") };
+    private static readonly RangeRequest ReadRequest = new() { Key = ByteString.CopyFromUtf8("akka/none") };
 
     private readonly ConcurrentQueue<string> tokens = new();
-    private int unavailable;
+    private int unavailableRepliesLeft;
 
     [Fact]
     public async Task Renews_the_token_after_several_attempts_failed_as_unavailable()
     {
-        await using var member = await FakeMember.StartAsync(Answer);
+        await using var member = await FakeMember.StartAsync(HandleCall);
         using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
-        await connection.RangeAsync("A read", Read);
+        await connection.RangeAsync("A read", ReadRequest);
 
-        unavailable = 4;
+        unavailableRepliesLeft = 4;
         tokens.Clear();
-        await connection.RangeAsync("A read", Read);
+        await connection.RangeAsync("A read", ReadRequest);
 
         Assert.Equal(2, member.Calls.Count(c => c == "Authenticate"));
     }
@@ -32,12 +32,12 @@ public sealed class EtcdTokenSpec
     [Fact]
     public async Task Authenticates_once_for_many_concurrently_rejected_calls()
     {
-        await using var member = await FakeMember.StartAsync(Answer);
+        await using var member = await FakeMember.StartAsync(HandleCall);
         using var connection = new EtcdConnection(Settings.For([member.Endpoint], "username = u, password = p, deadline = 60s"), TimeProvider.System);
-        await connection.RangeAsync("A read", Read);
+        await connection.RangeAsync("A read", ReadRequest);
 
         tokens.Clear();
-        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => connection.RangeAsync("A read", Read)));
+        await Task.WhenAll(Enumerable.Range(0, 50).Select(_ => connection.RangeAsync("A read", ReadRequest)));
 
         Assert.Equal(2, member.Calls.Count(c => c == "Authenticate"));
     }
@@ -45,7 +45,7 @@ public sealed class EtcdTokenSpec
     [Fact]
     public async Task Calls_the_credentials_provider_for_each_new_token()
     {
-        await using var member = await FakeMember.StartAsync(Answer);
+        await using var member = await FakeMember.StartAsync(HandleCall);
         var (asked, usesProxy) = (0, true);
         var client = new EtcdClientOptions
         {
@@ -54,15 +54,15 @@ public sealed class EtcdTokenSpec
         };
         using var connection = new EtcdConnection(Settings.For([member.Endpoint]) with { Client = client }, TimeProvider.System);
 
-        await connection.RangeAsync("A read", Read);
+        await connection.RangeAsync("A read", ReadRequest);
         tokens.Clear();
-        await connection.RangeAsync("A read", Read);
+        await connection.RangeAsync("A read", ReadRequest);
 
         Assert.Equal(2, asked);
         Assert.False(usesProxy, "http_proxy in the environment must not stand between a node and its etcd.");
     }
 
-    private object Answer(FakeCall call)
+    private object HandleCall(FakeCall call)
     {
         if (call.Method == "Authenticate")
         {
@@ -71,7 +71,7 @@ public sealed class EtcdTokenSpec
             return new AuthenticateResponse { Token = fresh };
         }
 
-        if (Interlocked.Decrement(ref unavailable) >= 0) return new Status(StatusCode.Unavailable, "etcdserver: no leader");
+        if (Interlocked.Decrement(ref unavailableRepliesLeft) >= 0) return new Status(StatusCode.Unavailable, "etcdserver: no leader");
         return tokens.Contains(call.Token) ? new RangeResponse { Header = new ResponseHeader() } : new Status(StatusCode.Unauthenticated, "etcdserver: invalid auth token");
     }
 }

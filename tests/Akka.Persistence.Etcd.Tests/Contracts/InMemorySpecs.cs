@@ -26,5 +26,5 @@ public sealed class InMemorySnapshotSpec(ITestOutputHelper output) : SnapshotCon
 {
     protected override bool Serializes => false;
 
-    protected override bool HonoursLeast => false;
+    protected override bool SupportsLowerBounds => false;
 }

@@ -13,14 +13,14 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Fact]
     public async Task Replays_events_in_order_and_reports_the_highest_sequence_number()
     {
-        await WriteWellAsync(Each(Events(1, 5)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 5)));
 
         var replay = await ReplayAsync();
 
-        Assert.Equal([1, 2, 3, 4, 5], replay.Numbers);
+        Assert.Equal([1, 2, 3, 4, 5], replay.SequenceNumbers);
         Assert.Equal(["e1", "e2", "e3", "e4", "e5"], replay.Payloads);
-        Assert.All(replay.Events, e => Assert.Equal((Id, Writer, false), (e.PersistenceId, e.WriterGuid, e.IsDeleted)));
-        Assert.Equal(5, replay.Highest);
+        Assert.All(replay.Events, e => Assert.Equal((Id, WriterGuid, false), (e.PersistenceId, e.WriterGuid, e.IsDeleted)));
+        Assert.Equal(5, replay.HighestSequenceNr);
     }
 
     [Theory]
@@ -37,12 +37,12 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [InlineData(0, long.MaxValue, long.MaxValue, new long[] { 1, 2, 3, 4, 5 })]
     public async Task Replays_within_bounds(long from, long to, long max, long[] expected)
     {
-        await WriteWellAsync([.. Each(Events(1, 3)), Atomic(Events(4, 5))]);
+        await AssertWriteSucceedsAsync([.. SeparateWrites(Events(1, 3)), Atomic(Events(4, 5))]);
 
         var replay = await ReplayAsync(from, to, max);
 
-        Assert.Equal(expected, replay.Numbers);
-        Assert.Equal(5, replay.Highest);
+        Assert.Equal(expected, replay.SequenceNumbers);
+        Assert.Equal(5, replay.HighestSequenceNr);
     }
 
     [Fact]
@@ -51,14 +51,14 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
         var replay = await ReplayAsync(from: 0);
 
         Assert.Empty(replay.Events);
-        Assert.Equal(0, replay.Highest);
+        Assert.Equal(0, replay.HighestSequenceNr);
     }
 
     [Fact]
     public async Task Isolates_similar_persistence_ids()
     {
         string[] ids = [Id, Id + "/", Id + "/0000000000000000001", Id + "0", Id + "%2F", Id + "-1", Id + " ü\n"];
-        foreach (var id in ids) await WriteWellAsync(Atomic(Event(1, $"of {id}", id)));
+        foreach (var id in ids) await AssertWriteSucceedsAsync(Atomic(Event(1, $"of {id}", id)));
 
         await DeleteAsync(1, Id + "/");
 
@@ -69,13 +69,13 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [Fact]
     public async Task Does_not_replay_deleted_events()
     {
-        await WriteWellAsync(Each(Events(1, 5)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 5)));
 
         await DeleteAsync(3);
 
         var replay = await ReplayAsync();
-        Assert.Equal([4, 5], replay.Numbers);
-        Assert.Equal(5, replay.Highest);
+        Assert.Equal([4, 5], replay.SequenceNumbers);
+        Assert.Equal(5, replay.HighestSequenceNr);
     }
 
     [Theory]
@@ -83,25 +83,25 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     [InlineData(long.MaxValue)]
     public async Task Keeps_the_highest_sequence_number_after_deleting_all_events(long to)
     {
-        await WriteWellAsync(Each(Events(1, 5)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 5)));
 
         await DeleteAsync(to);
         await DeleteAsync(to);
 
         var replay = await ReplayAsync(from: 0);
         Assert.Empty(replay.Events);
-        Assert.Equal(5, replay.Highest);
+        Assert.Equal(5, replay.HighestSequenceNr);
     }
 
     [Fact]
     public async Task Continues_the_sequence_after_deleting_all_events()
     {
-        await WriteWellAsync(Each(Events(1, 5)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 5)));
         await DeleteAsync(5);
 
-        await WriteWellAsync(Each(Events(6, 7)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(6, 7)));
 
-        Assert.Equal([6, 7], (await ReplayAsync(from: 0)).Numbers);
+        Assert.Equal([6, 7], (await ReplayAsync(from: 0)).SequenceNumbers);
     }
 
     [Fact]
@@ -109,7 +109,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     {
         await DeleteAsync(7);
 
-        Assert.Equal(0, (await ReplayAsync()).Highest);
+        Assert.Equal(0, (await ReplayAsync()).HighestSequenceNr);
     }
 
     [Fact]
@@ -117,7 +117,7 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     {
         var subscriber = CreateTestProbe();
         Sys.EventStream.Subscribe(subscriber.Ref, typeof(DeleteMessagesTo));
-        await WriteWellAsync(Each(Events(1, 2)));
+        await AssertWriteSucceedsAsync(SeparateWrites(Events(1, 2)));
 
         await DeleteAsync(1);
 
@@ -128,11 +128,11 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     public async Task Serializes_payloads_by_their_serializer_and_manifest()
     {
         if (!Serializes) return;
-        await WriteWellAsync(Atomic(Event(1, new Noted("n"))), Atomic(Event(2, new Asked(Probe.Ref))));
+        await AssertWriteSucceedsAsync(Atomic(Event(1, new TextPayload("n"))), Atomic(Event(2, new ActorRefPayload(Probe.Ref))));
 
         var replay = await ReplayAsync();
 
-        Assert.Equal([new Noted("n out in"), new Asked(Probe.Ref)], replay.Payloads);
+        Assert.Equal([new TextPayload("n out in"), new ActorRefPayload(Probe.Ref)], replay.Payloads);
     }
 
     [Fact]
@@ -140,13 +140,13 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     {
         if (!Serializes) return;
 
-        var answers = await WriteAsync(Atomic(Event(1, "e1")), Atomic(Event(2, new Unstorable())), Atomic(Event(3, "e3")));
+        var answers = await WriteAsync(Atomic(Event(1, "e1")), Atomic(Event(2, new UnserializablePayload())), Atomic(Event(3, "e3")));
 
         Assert.IsType<WriteMessagesSuccessful>(answers[0]);
         Assert.IsType<WriteMessageSuccess>(answers[1]);
         Assert.Contains("cannot be stored", Assert.IsType<WriteMessageRejected>(answers[2]).Cause.Message);
         Assert.IsType<WriteMessageSuccess>(answers[3]);
-        Assert.Equal([1, 3], (await ReplayAsync()).Numbers);
+        Assert.Equal([1, 3], (await ReplayAsync()).SequenceNumbers);
     }
 
     [Fact]
@@ -154,17 +154,17 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     {
         if (!Serializes) return;
 
-        var answers = await WriteAsync(Atomic(Event(1, "e1"), Event(2, new Unstorable())), Atomic(Event(3, "e3")));
+        var answers = await WriteAsync(Atomic(Event(1, "e1"), Event(2, new UnserializablePayload())), Atomic(Event(3, "e3")));
 
         Assert.IsType<WriteMessageRejected>(answers[1]);
         Assert.IsType<WriteMessageRejected>(answers[2]);
-        Assert.Equal([3], (await ReplayAsync()).Numbers);
+        Assert.Equal([3], (await ReplayAsync()).SequenceNumbers);
     }
 
     [Fact]
     public async Task Replays_the_payload_of_a_tagged_event()
     {
-        await WriteWellAsync(Atomic(Event(1, new Tagged("e1", ["red"]))));
+        await AssertWriteSucceedsAsync(Atomic(Event(1, new Tagged("e1", ["red"]))));
 
         var payload = (await ReplayAsync()).Payloads.Single();
         Assert.Equal("e1", payload is Tagged tagged ? tagged.Payload : payload);
@@ -174,15 +174,15 @@ public abstract class JournalContract(Config config, ITestOutputHelper output) :
     public async Task Accepts_atomic_writes_and_batches_of_any_size()
     {
         var big = new string('x', 5_000);
-        await WriteWellAsync(Atomic([.. Enumerable.Range(1, 700).Select(n => Event(n, $"{n} {big}"))]));
-        await WriteWellAsync(Each(Enumerable.Range(701, 400).Select(n => Event(n, $"{n} {big}"))));
-        await WriteWellAsync(Atomic(Event(1_101, new string('y', 3_000_000))));
+        await AssertWriteSucceedsAsync(Atomic([.. Enumerable.Range(1, 700).Select(n => Event(n, $"{n} {big}"))]));
+        await AssertWriteSucceedsAsync(SeparateWrites(Enumerable.Range(701, 400).Select(n => Event(n, $"{n} {big}"))));
+        await AssertWriteSucceedsAsync(Atomic(Event(1_101, new string('y', 3_000_000))));
 
         var replay = await ReplayAsync();
 
-        Assert.Equal(Enumerable.Range(1, 1_101).Select(n => (long)n), replay.Numbers);
+        Assert.Equal(Enumerable.Range(1, 1_101).Select(n => (long)n), replay.SequenceNumbers);
         Assert.Equal($"700 {big}", replay.Events[699].Payload);
         Assert.Equal(3_000_000, ((string)replay.Events[1_100].Payload).Length);
-        Assert.Equal(1_101, replay.Highest);
+        Assert.Equal(1_101, replay.HighestSequenceNr);
     }
 }

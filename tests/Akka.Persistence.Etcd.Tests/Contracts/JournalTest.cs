@@ -13,7 +13,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     private TestProbe? probe;
 
     protected JournalTest(Config config, ITestOutputHelper output)
-        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.Patient), "journal", output)
+        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts), "journal", output)
     {
     }
 
@@ -22,12 +22,12 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     /// <summary>A new, unused persistence id.</summary>
     protected string Id { get; } = $"id-{Guid.NewGuid():N}";
 
-    protected string Writer { get; init; } = Guid.NewGuid().ToString();
+    protected string WriterGuid { get; init; } = Guid.NewGuid().ToString();
 
     protected IActorRef Journal => Persistence.Instance.Apply(Sys).JournalFor(null);
 
     protected Persistent Event(long sequenceNr, object payload, string? id = null, string? writer = null) =>
-        new(payload, sequenceNr, id ?? Id, string.Empty, isDeleted: false, sender: null, writer ?? Writer);
+        new(payload, sequenceNr, id ?? Id, string.Empty, isDeleted: false, sender: null, writer ?? WriterGuid);
 
     /// <summary>Events "e1", "e2" and so on.</summary>
     protected Persistent[] Events(int from, int to, string? id = null, string? writer = null) =>
@@ -36,7 +36,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     protected static AtomicWrite Atomic(params Persistent[] events) => new([.. events]);
 
     /// <summary>Wraps each event in its own atomic write, as <c>Persist</c> does.</summary>
-    protected static AtomicWrite[] Each(IEnumerable<Persistent> events) => [.. events.Select(e => new AtomicWrite(e))];
+    protected static AtomicWrite[] SeparateWrites(IEnumerable<Persistent> events) => [.. events.Select(e => new AtomicWrite(e))];
 
     /// <summary>Sends a write and returns the journal's replies: the overall result, then one per event.</summary>
     protected async Task<IReadOnlyList<object>> WriteAsync(params AtomicWrite[] writes)
@@ -48,7 +48,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         return answers;
     }
 
-    protected async Task WriteWellAsync(params AtomicWrite[] writes)
+    protected async Task AssertWriteSucceedsAsync(params AtomicWrite[] writes)
     {
         var answers = await WriteAsync(writes);
         Assert.IsType<WriteMessagesSuccessful>(answers[0]);
@@ -56,7 +56,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
     }
 
     /// <summary>Asserts that every event fails, and returns the cause.</summary>
-    protected async Task<Exception> WriteBadlyAsync(params AtomicWrite[] writes)
+    protected async Task<Exception> AssertWriteFailsAsync(params AtomicWrite[] writes)
     {
         var answers = await WriteAsync(writes);
         var failed = Assert.IsType<WriteMessagesFailed>(answers[0]);
@@ -64,7 +64,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         return failed.Cause;
     }
 
-    protected async Task<Replay> ReplayAsync(long from = 1, long to = long.MaxValue, long max = long.MaxValue, string? id = null)
+    protected async Task<ReplayResult> ReplayAsync(long from = 1, long to = long.MaxValue, long max = long.MaxValue, string? id = null)
     {
         var probe = CreateTestProbe();
         Journal.Tell(new ReplayMessages(from, to, max, id ?? Id, probe.Ref));
@@ -77,7 +77,7 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
                     events.Add(replayed.Persistent);
                     break;
                 case RecoverySuccess success:
-                    return new Replay(events, success.HighestSequenceNr);
+                    return new ReplayResult(events, success.HighestSequenceNr);
                 case ReplayMessagesFailure failure:
                     throw failure.Cause;
                 case var other:
@@ -92,9 +92,9 @@ public abstract class JournalTest : Akka.TestKit.Xunit.TestKit
         Assert.Equal(to, (await Probe.ExpectMsgAsync<DeleteMessagesSuccess>(Patience)).ToSequenceNr);
     }
 
-    protected sealed record Replay(IReadOnlyList<IPersistentRepresentation> Events, long Highest)
+    protected sealed record ReplayResult(IReadOnlyList<IPersistentRepresentation> Events, long HighestSequenceNr)
     {
-        public IEnumerable<long> Numbers => Events.Select(e => e.SequenceNr);
+        public IEnumerable<long> SequenceNumbers => Events.Select(e => e.SequenceNr);
         public IEnumerable<object> Payloads => Events.Select(e => e.Payload);
     }
 }

@@ -5,18 +5,18 @@ namespace Akka.Persistence.Etcd.Tests.Contracts;
 /// <summary>Runs the contract against Akka's file-based snapshot store, which serializes snapshots.</summary>
 public sealed class LocalSnapshotSpec : SnapshotContract
 {
-    private readonly DirectoryInfo folder;
+    private readonly DirectoryInfo directory;
 
     public LocalSnapshotSpec(ITestOutputHelper output) : this(Directory.CreateTempSubdirectory("snapshots-"), output)
     {
     }
 
-    private LocalSnapshotSpec(DirectoryInfo folder, ITestOutputHelper output) : base(Config(folder), output) => this.folder = folder;
+    private LocalSnapshotSpec(DirectoryInfo folder, ITestOutputHelper output) : base(Config(folder), output) => this.directory = folder;
 
     protected override void AfterAll()
     {
         base.AfterAll();
-        folder.Delete(recursive: true);
+        directory.Delete(recursive: true);
     }
 
     private static Config Config(DirectoryInfo folder) => ConfigurationFactory.ParseString($$"""

@@ -6,12 +6,12 @@ using Akka.Serialization;
 namespace Akka.Persistence.Etcd.Tests.Contracts;
 
 /// <summary>A payload with a custom serializer that identifies it by manifest.</summary>
-public sealed record Noted(string Text);
+public sealed record TextPayload(string Text);
 
-public sealed record Asked(IActorRef By);
+public sealed record ActorRefPayload(IActorRef Actor);
 
 /// <summary>A payload whose serialization always fails.</summary>
-public sealed record Unstorable;
+public sealed record UnserializablePayload;
 
 /// <summary>Appends a marker in each direction, so that a test can verify that a payload was serialized.</summary>
 public sealed class PayloadSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
@@ -21,9 +21,9 @@ public sealed class PayloadSerializer(ExtendedActorSystem system) : SerializerWi
         akka.actor {
           serializers.contract = "{{Name(typeof(PayloadSerializer))}}"
           serialization-bindings {
-            "{{Name(typeof(Noted))}}" = contract
-            "{{Name(typeof(Asked))}}" = contract
-            "{{Name(typeof(Unstorable))}}" = contract
+            "{{Name(typeof(TextPayload))}}" = contract
+            "{{Name(typeof(ActorRefPayload))}}" = contract
+            "{{Name(typeof(UnserializablePayload))}}" = contract
           }
         }
         """);
@@ -32,22 +32,22 @@ public sealed class PayloadSerializer(ExtendedActorSystem system) : SerializerWi
 
     public override string Manifest(object o) => o switch
     {
-        Noted => "noted",
-        Asked => "asked",
+        TextPayload => "noted",
+        ActorRefPayload => "asked",
         _ => "unstorable",
     };
 
     public override byte[] ToBinary(object obj) => obj switch
     {
-        Noted noted => Encoding.UTF8.GetBytes(noted.Text + " out"),
-        Asked asked => Encoding.UTF8.GetBytes(Akka.Serialization.Serialization.SerializedActorPath(asked.By)),
+        TextPayload noted => Encoding.UTF8.GetBytes(noted.Text + " out"),
+        ActorRefPayload asked => Encoding.UTF8.GetBytes(Akka.Serialization.Serialization.SerializedActorPath(asked.Actor)),
         _ => throw new InvalidOperationException("This cannot be stored."),
     };
 
     public override object FromBinary(byte[] bytes, string manifest) => manifest switch
     {
-        "noted" => new Noted(Encoding.UTF8.GetString(bytes) + " in"),
-        _ => new Asked(system.Provider.ResolveActorRef(Encoding.UTF8.GetString(bytes))),
+        "noted" => new TextPayload(Encoding.UTF8.GetString(bytes) + " in"),
+        _ => new ActorRefPayload(system.Provider.ResolveActorRef(Encoding.UTF8.GetString(bytes))),
     };
 
     private static string Name(Type type) => $"{type.FullName}, {type.Assembly.GetName().Name}";

@@ -9,11 +9,11 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
     private const int Count = 1_000;
 
     [Theory]
-    [InlineData(Way.Persist)]
-    [InlineData(Way.PersistAsync)]
-    [InlineData(Way.PersistAll)]
-    [InlineData(Way.PersistAllAsync)]
-    public async Task Recovers_persisted_events(Way way)
+    [InlineData(PersistMethod.Persist)]
+    [InlineData(PersistMethod.PersistAsync)]
+    [InlineData(PersistMethod.PersistAll)]
+    [InlineData(PersistMethod.PersistAllAsync)]
+    public async Task Recovers_persisted_events(PersistMethod way)
     {
         var actor = Sys.ActorOf(Props.Create(() => new Counter(Id, way)));
         for (var i = 1; i <= Count; i++) actor.Tell(i);
@@ -22,7 +22,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
         Watch(actor);
         actor.Tell(PoisonPill.Instance);
         await ExpectTerminatedAsync(actor);
-        Sys.ActorOf(Props.Create(() => new Counter(Id, way))).Tell(Counter.Ask);
+        Sys.ActorOf(Props.Create(() => new Counter(Id, way))).Tell(Counter.GetLast);
 
         Assert.Equal(Count, await ExpectMsgAsync<int>(TimeSpan.FromSeconds(60)));
     }
@@ -35,7 +35,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
         }
     }
 
-    public enum Way
+    public enum PersistMethod
     {
         Persist,
         PersistAsync,
@@ -45,12 +45,12 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
 
     private sealed class Counter : ReceivePersistentActor
     {
-        public const string Ask = "ask";
+        public const string GetLast = "ask";
         private const int Batch = 50;
         private readonly List<int> batch = [];
         private int last;
 
-        public Counter(string id, Way way)
+        public Counter(string id, PersistMethod way)
         {
             PersistenceId = id;
             Recover<int>(Apply);
@@ -59,12 +59,12 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
             {
                 var sender = Sender;
                 batch.Add(n);
-                if (way == Way.Persist) Persist(n, e => Done(sender, e));
-                else if (way == Way.PersistAsync) PersistAsync(n, e => Done(sender, e));
+                if (way == PersistMethod.Persist) Persist(n, e => ApplyAndReply(sender, e));
+                else if (way == PersistMethod.PersistAsync) PersistAsync(n, e => ApplyAndReply(sender, e));
                 else if (batch.Count == Batch)
                 {
-                    if (way == Way.PersistAll) PersistAll([.. batch], e => Done(sender, e));
-                    else PersistAllAsync([.. batch], e => Done(sender, e));
+                    if (way == PersistMethod.PersistAll) PersistAll([.. batch], e => ApplyAndReply(sender, e));
+                    else PersistAllAsync([.. batch], e => ApplyAndReply(sender, e));
                     batch.Clear();
                 }
             });
@@ -72,7 +72,7 @@ public abstract class PersistentActorContract(Config config, ITestOutputHelper o
 
         public override string PersistenceId { get; }
 
-        private void Done(IActorRef sender, int n)
+        private void ApplyAndReply(IActorRef sender, int n)
         {
             Apply(n);
             sender.Tell(n);

@@ -13,7 +13,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     private TestProbe? probe;
 
     protected SnapshotContract(Config config, ITestOutputHelper output)
-        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.Patient), "snapshots", output)
+        : base(config.WithFallback(PayloadSerializer.Bindings).WithFallback(EtcdPlugins.LongTimeouts), "snapshots", output)
     {
     }
 
@@ -21,7 +21,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     protected virtual bool Serializes => true;
 
     /// <summary>Whether a load respects the minimum sequence number and timestamp. Akka's in-memory store does not.</summary>
-    protected virtual bool HonoursLeast => true;
+    protected virtual bool SupportsLowerBounds => true;
 
     private TestProbe Probe => probe ??= CreateTestProbe();
 
@@ -65,7 +65,7 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     [Fact]
     public async Task Ignores_snapshots_below_the_minimum_sequence_number_or_timestamp()
     {
-        if (!HonoursLeast) return;
+        if (!SupportsLowerBounds) return;
         var saved = await SaveFiveAsync();
 
         Assert.Null(await LoadAsync(new SnapshotSelectionCriteria(long.MaxValue, DateTime.MaxValue, minSequenceNr: 16)));
@@ -164,18 +164,18 @@ public abstract class SnapshotContract : Akka.TestKit.Xunit.TestKit
     public async Task Serializes_snapshots_by_their_serializer_and_manifest()
     {
         if (!Serializes) return;
-        await SaveAsync(1, new Noted("n"), Time(1));
-        await SaveAsync(2, new Asked(Probe.Ref), Time(2));
+        await SaveAsync(1, new TextPayload("n"), Time(1));
+        await SaveAsync(2, new ActorRefPayload(Probe.Ref), Time(2));
 
-        Assert.Equal(new Asked(Probe.Ref), (await LoadAsync(SnapshotSelectionCriteria.Latest))!.Snapshot);
-        Assert.Equal(new Noted("n out in"), (await LoadAsync(new SnapshotSelectionCriteria(1)))!.Snapshot);
+        Assert.Equal(new ActorRefPayload(Probe.Ref), (await LoadAsync(SnapshotSelectionCriteria.Latest))!.Snapshot);
+        Assert.Equal(new TextPayload("n out in"), (await LoadAsync(new SnapshotSelectionCriteria(1)))!.Snapshot);
     }
 
     [Fact]
     public async Task Fails_to_save_an_unserializable_snapshot()
     {
         if (!Serializes) return;
-        Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 1, DateTime.MinValue), new Unstorable()), Probe.Ref);
+        Store.Tell(new SaveSnapshot(new SnapshotMetadata(id, 1, DateTime.MinValue), new UnserializablePayload()), Probe.Ref);
 
         Assert.Contains("cannot be stored", (await Probe.ExpectMsgAsync<SaveSnapshotFailure>(Patience)).Cause.Message);
     }

@@ -17,29 +17,29 @@ public sealed class LargeWriteSpec : IAsyncLifetime
     [Fact]
     public async Task A_large_write_is_invisible_until_completely_stored()
     {
-        using var journal = new Writing([server!.Endpoint]);
+        using var journal = new JournalClient([server!.Endpoint]);
         var write = journal.WriteLargeAsync("a", "lost");
-        await ChunksAsync(atLeast: 2);
+        await WaitForChunksAsync(atLeast: 2);
         await server.KillAsync();
         Assert.IsType<WriteMessagesFailed>((await write)[0]);
 
         server.Launch(server.Peer);
-        await server.ReadyAsync();
-        Assert.Equal((0, 0), await journal.LookAsync());
-        await ChunksAsync(atLeast: 2);
+        await server.UntilReadyAsync();
+        Assert.Equal((0, 0), await journal.GetCountAndHighestAsync());
+        await WaitForChunksAsync(atLeast: 2);
 
         Assert.IsType<WriteMessagesSuccessful>((await journal.WriteLargeAsync("b", "kept"))[0]);
-        Assert.Equal((Writing.Count, Writing.Count), await journal.LookAsync());
+        Assert.Equal((JournalClient.Count, JournalClient.Count), await journal.GetCountAndHighestAsync());
 
         // Delete the first half, including the failed writer's leftover chunks, and then the rest.
-        await journal.DeleteToAsync(Writing.Count / 2);
-        Assert.Equal((Writing.Count / 2, Writing.Count), await journal.LookAsync());
-        await journal.DeleteToAsync(Writing.Count);
-        Assert.Equal((0, Writing.Count), await journal.LookAsync());
-        Assert.Empty(await ChunksAsync(atLeast: 0));
+        await journal.DeleteToAsync(JournalClient.Count / 2);
+        Assert.Equal((JournalClient.Count / 2, JournalClient.Count), await journal.GetCountAndHighestAsync());
+        await journal.DeleteToAsync(JournalClient.Count);
+        Assert.Equal((0, JournalClient.Count), await journal.GetCountAndHighestAsync());
+        Assert.Empty(await WaitForChunksAsync(atLeast: 0));
     }
 
-    private async Task<IReadOnlyList<string>> ChunksAsync(int atLeast)
+    private async Task<IReadOnlyList<string>> WaitForChunksAsync(int atLeast)
     {
         using var probe = new Probe(server!.Endpoint);
         while (true)
@@ -49,20 +49,20 @@ public sealed class LargeWriteSpec : IAsyncLifetime
         }
     }
 
-    private sealed class Writing(IReadOnlyList<string> endpoints)
+    private sealed class JournalClient(IReadOnlyList<string> endpoints)
         : JournalTest(EtcdPlugins.Config(endpoints, more: "akka.persistence.etcd { deadline = 6s, attempt-timeout = 5s }"), TestContext.Current.TestOutputHelper!)
     {
         public const int Count = 400;
-        private static readonly string Big = new('x', 100_000);
+        private static readonly string LargePayload = new('x', 100_000);
 
-        public Task<IReadOnlyList<object>> WriteLargeAsync(string writer, string what) =>
-            WriteAsync(Atomic([.. Enumerable.Range(1, Count).Select(n => Event(n, what + Big, writer: writer))]));
+        public Task<IReadOnlyList<object>> WriteLargeAsync(string writer, string marker) =>
+            WriteAsync(Atomic([.. Enumerable.Range(1, Count).Select(n => Event(n, marker + LargePayload, writer: writer))]));
 
-        public async Task<(int Count, long Highest)> LookAsync()
+        public async Task<(int Count, long Highest)> GetCountAndHighestAsync()
         {
             var replay = await ReplayAsync();
             Assert.All(replay.Payloads, p => Assert.StartsWith("kept", (string)p));
-            return (replay.Events.Count, replay.Highest);
+            return (replay.Events.Count, replay.HighestSequenceNr);
         }
 
         public Task DeleteToAsync(long to) => DeleteAsync(to);

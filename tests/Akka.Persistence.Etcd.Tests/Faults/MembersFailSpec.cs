@@ -11,13 +11,13 @@ public sealed class MembersFailSpec
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         await leader.KillAsync();
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
         await cluster.RestartAsync(leader);
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
         await node.CheckAsync();
     }
@@ -27,15 +27,15 @@ public sealed class MembersFailSpec
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
         foreach (var member in cluster.Members) await member.KillAsync();
         // The outage lasts longer than the persist deadline, so some persists and recoveries fail.
-        var away = Task.Delay(TimeSpan.FromSeconds(12), TimeProvider.System);
-        await node.Ledger.AllFailedAsync();
-        await away;
+        var outage = Task.Delay(TimeSpan.FromSeconds(12), TimeProvider.System);
+        await node.Ledger.WaitForAllToFailAsync();
+        await outage;
         await cluster.StartAllAsync();
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
         var failure = Assert.IsType<EtcdException>(node.Ledger.Failures.First());
         Assert.Contains(failure.Fault, (EtcdFault[])[EtcdFault.Unavailable, EtcdFault.TimedOut]);
@@ -48,16 +48,16 @@ public sealed class MembersFailSpec
     {
         await using var cluster = await EtcdCluster.StartAsync();
         await using var node = WritingNode.Start(cluster.Endpoints);
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
-        var leader = await cluster.LeaderAsync();
+        var leader = await cluster.GetLeaderAsync();
         leader.Freeze();
         // The duration of the freeze.
         var standstill = Task.Delay(TimeSpan.FromSeconds(10), TimeProvider.System);
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
         await standstill;
         leader.Thaw();
-        await node.Ledger.MoreAsync(500);
+        await node.Ledger.WaitForMoreAcksAsync(500);
 
         await node.CheckAsync();
     }

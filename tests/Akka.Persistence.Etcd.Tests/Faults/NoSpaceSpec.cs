@@ -19,7 +19,7 @@ public sealed class NoSpaceSpec : IAsyncLifetime
     [Fact]
     public async Task Reports_the_exceeded_quota_and_resumes_when_space_is_freed()
     {
-        using var journal = new Writing([server!.Endpoint]);
+        using var journal = new JournalClient([server!.Endpoint]);
         var acknowledged = await journal.FillAsync();
 
         Assert.Equal(EtcdFault.NoSpace, journal.Failure!.Fault);
@@ -27,21 +27,21 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         Assert.Contains("--quota-backend-bytes", journal.Failure.Message);
 
         // etcd checks its quota twice. If only the second check fails, it applies the write but still reports the error.
-        var numbers = await journal.NumbersAsync();
+        var numbers = await journal.ReadSequenceNumbersAsync();
         var stored = numbers.Count;
         Assert.InRange(stored, acknowledged, acknowledged + 1);
         Assert.Equal(Enumerable.Range(1, stored).Select(n => (long)n), numbers);
 
         // A delete that keeps the last event writes nothing, so etcd accepts it even when full.
         await journal.DeleteToAsync(stored - 1);
-        await MakeRoomAsync();
+        await FreeSpaceAsync();
         await journal.WriteOneAsync(stored + 1);
 
-        Assert.Equal([stored, stored + 1], await journal.NumbersAsync());
+        Assert.Equal([stored, stored + 1], await journal.ReadSequenceNumbersAsync());
     }
 
     // The operator's procedure: compact, defragment, disarm the alarm.
-    private async Task MakeRoomAsync()
+    private async Task FreeSpaceAsync()
     {
         using var probe = new Probe(server!.Endpoint);
         var status = await probe.Maintenance.StatusAsync(new StatusRequest());
@@ -50,9 +50,9 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         await probe.Maintenance.AlarmAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, Alarm = AlarmType.Nospace, MemberID = status.Header.MemberId });
     }
 
-    private sealed class Writing(IReadOnlyList<string> endpoints) : JournalTest(EtcdPlugins.Config(endpoints), TestContext.Current.TestOutputHelper!)
+    private sealed class JournalClient(IReadOnlyList<string> endpoints) : JournalTest(EtcdPlugins.Config(endpoints), TestContext.Current.TestOutputHelper!)
     {
-        private static readonly string Big = new('x', 200_000);
+        private static readonly string LargePayload = new('x', 200_000);
 
         public EtcdException? Failure { get; private set; }
 
@@ -61,7 +61,7 @@ public sealed class NoSpaceSpec : IAsyncLifetime
         {
             for (var n = 1; ; n++)
             {
-                var answers = await WriteAsync(Atomic(Event(n, Big)));
+                var answers = await WriteAsync(Atomic(Event(n, LargePayload)));
                 if (answers[0] is not WriteMessagesFailed failed) continue;
 
                 Failure = (EtcdException)failed.Cause;
@@ -71,8 +71,8 @@ public sealed class NoSpaceSpec : IAsyncLifetime
 
         public Task DeleteToAsync(int to) => DeleteAsync(to);
 
-        public Task WriteOneAsync(int number) => WriteWellAsync(Atomic(Event(number, "more", writer: "after")));
+        public Task WriteOneAsync(int number) => AssertWriteSucceedsAsync(Atomic(Event(number, "more", writer: "after")));
 
-        public async Task<IReadOnlyList<long>> NumbersAsync() => [.. (await ReplayAsync(from: 0)).Numbers];
+        public async Task<IReadOnlyList<long>> ReadSequenceNumbersAsync() => [.. (await ReplayAsync(from: 0)).SequenceNumbers];
     }
 }

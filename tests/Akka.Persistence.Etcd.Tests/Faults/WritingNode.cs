@@ -7,8 +7,8 @@ namespace Akka.Persistence.Etcd.Tests.Faults;
 /// <summary>An actor system whose writers persist continuously while a test injects etcd faults.</summary>
 internal sealed class WritingNode : IAsyncDisposable
 {
-    private const string Silent = "akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n";
-    private const string Quick = "akka.persistence.etcd { deadline = 3s, attempt-timeout = 1s }\n";
+    private const string LoggingOff = "akka.loglevel = OFF\nakka.stdout-loglevel = OFF\n";
+    private const string ShortTimeouts = "akka.persistence.etcd { deadline = 3s, attempt-timeout = 1s }\n";
     private readonly string[] ids;
     private readonly IReadOnlyList<string> endpoints;
     private readonly ActorSystem system;
@@ -17,11 +17,11 @@ internal sealed class WritingNode : IAsyncDisposable
     {
         this.endpoints = endpoints;
         ids = [.. Enumerable.Range(1, writers).Select(n => $"writer-{n}")];
-        system = NewSystem(Quick + more);
+        system = NewSystem(ShortTimeouts + more);
         foreach (var id in ids) system.ActorOf(SteadyWriter.Supervised(id, Ledger), id);
     }
 
-    public Ledger Ledger { get; } = new();
+    public WriteLedger Ledger { get; } = new();
 
     public static WritingNode Start(IReadOnlyList<string> endpoints, int writers = 8, string more = "") => new(endpoints, writers, more);
 
@@ -32,7 +32,7 @@ internal sealed class WritingNode : IAsyncDisposable
         var reader = NewSystem(more);
         try
         {
-            foreach (var id in ids) Ledger.Check(id, await Stored.ReadAsync(reader, id));
+            foreach (var id in ids) Ledger.AssertMatches(id, await StoredEvents.ReadAsync(reader, id));
         }
         finally
         {
@@ -42,5 +42,5 @@ internal sealed class WritingNode : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await system.Terminate();
 
-    private ActorSystem NewSystem(string more) => ActorSystem.Create("faults", ConfigurationFactory.ParseString(Silent + more).WithFallback(EtcdPlugins.Config(endpoints)));
+    private ActorSystem NewSystem(string more) => ActorSystem.Create("faults", ConfigurationFactory.ParseString(LoggingOff + more).WithFallback(EtcdPlugins.Config(endpoints)));
 }

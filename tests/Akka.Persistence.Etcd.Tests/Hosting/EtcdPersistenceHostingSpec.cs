@@ -15,11 +15,11 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
     public async Task Persists_through_event_adapters_and_is_healthy()
     {
         using var host = await StartAsync(etcd.Endpoint, TimeSpan.FromSeconds(20));
-        var actor = host.Services.GetRequiredService<ActorRegistry>().Get<Words>();
+        var actor = host.Services.GetRequiredService<ActorRegistry>().Get<WordListActor>();
 
         Assert.Equal("one", await actor.Ask<string>("one", TimeSpan.FromSeconds(60)));
         await actor.GracefulStop(TimeSpan.FromSeconds(60));
-        var again = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new Words()));
+        var again = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new WordListActor()));
 
         Assert.Equal("adapted one,two", await again.Ask<string>("two", TimeSpan.FromSeconds(60)));
         var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync();
@@ -57,24 +57,24 @@ public sealed class EtcdPersistenceHostingSpec(SharedEtcd etcd)
                 new EtcdConnectionOptions { Endpoints = [endpoint], KeyPrefix = etcd.NewPrefix(), Deadline = deadline },
                 new EtcdJournalOptions { MaxInFlight = 2 },
                 new EtcdSnapshotOptions { ChunkSize = 100_000 },
-                journal => journal.AddReadEventAdapter<Adapted>("adapted", [typeof(string)]).WithHealthCheck(),
+                journal => journal.AddReadEventAdapter<PrefixingAdapter>("adapted", [typeof(string)]).WithHealthCheck(),
                 snapshots => snapshots.WithHealthCheck())
-            .WithActors((system, registry) => registry.Register<Words>(system.ActorOf(Props.Create(() => new Words())))));
+            .WithActors((system, registry) => registry.Register<WordListActor>(system.ActorOf(Props.Create(() => new WordListActor())))));
         var host = builder.Build();
         await host.StartAsync();
         return host;
     }
 
-    private sealed class Adapted : IReadEventAdapter
+    private sealed class PrefixingAdapter : IReadEventAdapter
     {
         public IEventSequence FromJournal(object evt, string manifest) => EventSequence.Single($"adapted {evt}");
     }
 
-    private sealed class Words : ReceivePersistentActor
+    private sealed class WordListActor : ReceivePersistentActor
     {
         private readonly List<string> words = [];
 
-        public Words()
+        public WordListActor()
         {
             Recover<string>(words.Add);
             Command<string>(word => Persist(word, w =>

@@ -17,7 +17,7 @@ public sealed class EtcdReadHostingSpec(SharedEtcd etcd)
     [Fact]
     public async Task Registers_and_configures_read_journal_lease_compaction_and_health_check()
     {
-        var client = etcd.Fresh();
+        var client = etcd.CreateIsolatedConfig();
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddHealthChecks();
         builder.Services.AddLogging().AddAkka("hosted", akka => akka
@@ -50,7 +50,7 @@ public sealed class EtcdReadHostingSpec(SharedEtcd etcd)
     [InlineData("akka.persistence.query.journal.etcd.tag-bufer = 1", "tag-bufer is not a setting")]
     public void Rejects_an_invalid_setting(string setting, string words)
     {
-        var config = ConfigurationFactory.ParseString(setting + "\nakka.loglevel = OFF").WithFallback(etcd.Fresh());
+        var config = ConfigurationFactory.ParseString(setting + "\nakka.loglevel = OFF").WithFallback(etcd.CreateIsolatedConfig());
         var refused = Assert.ThrowsAny<Exception>(() =>
         {
             using var system = ActorSystem.Create("refusing", config);

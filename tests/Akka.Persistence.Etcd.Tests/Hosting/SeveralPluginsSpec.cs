@@ -23,7 +23,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
         var (first, second) = (etcd.NewPrefix(), etcd.NewPrefix());
         using (var alone = await StartAsync(akka => akka.WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)))
         {
-            Assert.Equal(3, await CountAsync(alone, "", 3));
+            Assert.Equal(3, await PersistAndCountAsync(alone, "", 3));
             await alone.StopAsync(TestContext.Current.CancellationToken);
         }
 
@@ -35,10 +35,10 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
             .WithEtcdReadJournal()
             .WithEtcdReadJournal("akka.persistence.journal.orders", identifier: "orders"));
 
-        Assert.Equal(4, await CountAsync(host, "", 1));
-        Assert.Equal(2, await CountAsync(host, "orders", 2));
-        Assert.Equal(4, await ReadAsync(host, EtcdReadJournal.Identifier));
-        Assert.Equal(2, await ReadAsync(host, "akka.persistence.query.journal.orders"));
+        Assert.Equal(4, await PersistAndCountAsync(host, "", 1));
+        Assert.Equal(2, await PersistAndCountAsync(host, "orders", 2));
+        Assert.Equal(4, await CountEventsAsync(host, EtcdReadJournal.Identifier));
+        Assert.Equal(2, await CountEventsAsync(host, "akka.persistence.query.journal.orders"));
         using var probe = new Probe(etcd.Endpoint);
         Assert.Equal(2, (await probe.KeysAsync(first + "n/")).Count);
         Assert.Single(await probe.KeysAsync(second + "n/"));
@@ -58,12 +58,12 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
             """).WithFallback(EtcdPersistence.DefaultConfiguration);
         using var system = ActorSystem.Create("secrets", config);
         var etcds = EtcdPersistence.Get(system);
-        EtcdAccess Of(string id) => etcds.Of($"akka.persistence.journal.{id}", config.GetConfig($"akka.persistence.journal.{id}"));
+        EtcdAccess GetAccess(string id) => etcds.GetAccess($"akka.persistence.journal.{id}", config.GetConfig($"akka.persistence.journal.{id}"));
 
-        Assert.Equal(("near/", "secret"), (Of("near").Settings.KeyPrefix, Of("near").Settings.Password));
-        Assert.Equal(("akka/", ""), (Of("far").Settings.KeyPrefix, Of("far").Settings.Password));
-        Assert.Same(Of("near"), Of("near"));
-        Assert.Contains("akka.persistence.journal.wrong.connection.key-prefx is not a setting", Assert.Throws<ConfigurationException>(() => Of("wrong")).Message);
+        Assert.Equal(("near/", "secret"), (GetAccess("near").Settings.KeyPrefix, GetAccess("near").Settings.Password));
+        Assert.Equal(("akka/", ""), (GetAccess("far").Settings.KeyPrefix, GetAccess("far").Settings.Password));
+        Assert.Same(GetAccess("near"), GetAccess("near"));
+        Assert.Contains("akka.persistence.journal.wrong.connection.key-prefx is not a setting", Assert.Throws<ConfigurationException>(() => GetAccess("wrong")).Message);
         await system.Terminate();
     }
 
@@ -78,7 +78,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
     }
 
     // Persists the given number of events and a snapshot, and returns the total event count.
-    private static async Task<long> CountAsync(IHost host, string plugin, int more)
+    private static async Task<long> PersistAndCountAsync(IHost host, string plugin, int more)
     {
         var counter = host.Services.GetRequiredService<ActorSystem>().ActorOf(Props.Create(() => new Counter(plugin)));
         for (var i = 0; i < more; i++) await counter.Ask<long>("more", Patience);
@@ -87,7 +87,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
         return count;
     }
 
-    private static async Task<int> ReadAsync(IHost host, string id)
+    private static async Task<int> CountEventsAsync(IHost host, string id)
     {
         var system = host.Services.GetRequiredService<ActorSystem>();
         var events = PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(id).CurrentEventsByPersistenceId("counter", 0, long.MaxValue);
@@ -96,7 +96,7 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 
     private sealed class Counter : ReceivePersistentActor
     {
-        private IActorRef asker = ActorRefs.Nobody;
+        private IActorRef replyTo = ActorRefs.Nobody;
 
         public Counter(string plugin)
         {
@@ -106,10 +106,10 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
             Command<string>(message => message == "more", message => Persist(message, _ => Sender.Tell(LastSequenceNr)));
             Command<string>(_ =>
             {
-                asker = Sender;
+                replyTo = Sender;
                 SaveSnapshot("here");
             });
-            Command<SaveSnapshotSuccess>(_ => asker.Tell(LastSequenceNr));
+            Command<SaveSnapshotSuccess>(_ => replyTo.Tell(LastSequenceNr));
         }
 
         public override string PersistenceId => "counter";

@@ -20,40 +20,40 @@ public sealed class CompactorSpec
     {
         await using var server = await EtcdServer.StartAsync();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
-        var (one, other) = (Compactor(connection), Compactor(connection));
+        var (one, other) = (CreateCompactor(connection), CreateCompactor(connection));
 
         var first = await PutAsync(connection);
         await one.CompactAsync(Cancel);
         await other.CompactAsync(Cancel);
         var second = await PutAsync(connection);
         var third = await PutAsync(connection);
-        Assert.True(await IsThereAsync(connection, first));
+        Assert.True(await RevisionExistsAsync(connection, first));
 
         await one.CompactAsync(Cancel);
         await other.CompactAsync(Cancel);
 
-        Assert.False(await IsThereAsync(connection, first - 1));
-        Assert.True(await IsThereAsync(connection, first));
-        Assert.True(await IsThereAsync(connection, second));
+        Assert.False(await RevisionExistsAsync(connection, first - 1));
+        Assert.True(await RevisionExistsAsync(connection, first));
+        Assert.True(await RevisionExistsAsync(connection, second));
 
         await one.CompactAsync(Cancel);
-        Assert.False(await IsThereAsync(connection, second));
-        Assert.True(await IsThereAsync(connection, third));
+        Assert.False(await RevisionExistsAsync(connection, second));
+        Assert.True(await RevisionExistsAsync(connection, third));
     }
 
     [Fact]
     public async Task Does_not_throw_when_etcd_is_unreachable()
     {
         using var connection = new EtcdConnection(Settings.For(["http://127.0.0.1:1"], "deadline = 200ms, attempt-timeout = 100ms"), TimeProvider.System);
-        await Compactor(connection).CompactAsync(Cancel);
+        await CreateCompactor(connection).CompactAsync(Cancel);
     }
 
-    private static Compactor Compactor(EtcdConnection connection) => new(connection, new EtcdKeys("test/"), NoLogger.Instance);
+    private static Compactor CreateCompactor(EtcdConnection connection) => new(connection, new EtcdKeys("test/"), NoLogger.Instance);
 
     private static async Task<long> PutAsync(EtcdConnection connection) =>
         (await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(new PutRequest { Key = Key, Value = Key }, o), Cancel)).Header.Revision;
 
-    private static async Task<bool> IsThereAsync(EtcdConnection connection, long revision)
+    private static async Task<bool> RevisionExistsAsync(EtcdConnection connection, long revision)
     {
         try
         {

@@ -18,21 +18,21 @@ public sealed class HealthSpec
         await using var cluster = await EtcdCluster.StartAsync();
         var settings = Settings.For(cluster.Endpoints);
 
-        var well = await EtcdHealth.CheckAsync(settings, Cancel);
-        Assert.Equal(EtcdCondition.Healthy, well.Condition);
-        Assert.Contains("All 3 etcd endpoints are healthy", well.Description);
-        Assert.Single(well.Members, m => m.IsLeader);
-        Assert.All(well.Members, m => Assert.True(m.DatabaseSize >= m.DatabaseSizeInUse && m.DatabaseSizeInUse > 0));
+        var healthy = await EtcdHealth.CheckAsync(settings, Cancel);
+        Assert.Equal(EtcdCondition.Healthy, healthy.Condition);
+        Assert.Contains("All 3 etcd endpoints are healthy", healthy.Description);
+        Assert.Single(healthy.Members, m => m.IsLeader);
+        Assert.All(healthy.Members, m => Assert.True(m.DatabaseSize >= m.DatabaseSizeInUse && m.DatabaseSizeInUse > 0));
 
-        var followers = await cluster.FollowersAsync();
-        var dead = followers[0];
+        var nonLeaders = await cluster.GetNonLeadersAsync();
+        var dead = nonLeaders[0];
         await dead.KillAsync();
         var degraded = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Degraded, degraded.Condition);
         Assert.Contains(dead.Endpoint, degraded.Description);
         Assert.Contains("The other members are still serving requests.", degraded.Description);
 
-        await followers[1].KillAsync();
+        await nonLeaders[1].KillAsync();
         var down = await EtcdHealth.CheckAsync(Settings.For(cluster.Endpoints, "deadline = 2s, attempt-timeout = 1s"), Cancel);
         Assert.Equal(EtcdCondition.Unhealthy, down.Condition);
         Assert.Contains("Check that a majority of the etcd members are running", down.Description);

@@ -23,8 +23,8 @@ public sealed class NewerReleasesSpec
     [Fact]
     public async Task Calls_skip_a_learner_and_the_health_check_names_it()
     {
-        await using var voter = await FakeMember.StartAsync(call => Serve(call));
-        await using var learner = await FakeMember.StartAsync(call => call.Method == "Status" ? Status(isLearner: true) : Learner);
+        await using var voter = await FakeMember.StartAsync(call => DefaultResponse(call));
+        await using var learner = await FakeMember.StartAsync(call => call.Method == "Status" ? CreateStatusResponse(isLearner: true) : Learner);
         var settings = Settings.For([voter.Endpoint, learner.Endpoint]);
 
         // Each connection starts at a random endpoint, so repeat until one has tried the learner.
@@ -44,7 +44,7 @@ public sealed class NewerReleasesSpec
     [Fact]
     public async Task A_member_that_denies_status_requests_is_healthy_with_a_permission_hint()
     {
-        await using var member = await FakeMember.StartAsync(call => call.Method is "Status" or "Alarm" ? Denied : Serve(call));
+        await using var member = await FakeMember.StartAsync(call => call.Method is "Status" or "Alarm" ? Denied : DefaultResponse(call));
 
         var health = await EtcdHealth.CheckAsync(Settings.For([member.Endpoint]), Cancel);
 
@@ -55,19 +55,19 @@ public sealed class NewerReleasesSpec
     [Fact]
     public async Task Reports_degraded_when_the_database_nears_its_quota()
     {
-        var status = Status();
-        await using var member = await FakeMember.StartAsync(call => call.Method == "Status" ? status : Serve(call));
+        var status = CreateStatusResponse();
+        await using var member = await FakeMember.StartAsync(call => call.Method == "Status" ? status : DefaultResponse(call));
         var settings = Settings.For([member.Endpoint], "quota = 4GiB");
 
-        status = Status(size: 3 * GiB, inUse: 3 * GiB);
+        status = CreateStatusResponse(size: 3 * GiB, inUse: 3 * GiB);
         Assert.Equal(EtcdCondition.Healthy, (await EtcdHealth.CheckAsync(settings, Cancel)).Condition);
 
-        status = Status(size: 3 * GiB, inUse: 3 * GiB, quota: 3 * GiB + (GiB / 2));
+        status = CreateStatusResponse(size: 3 * GiB, inUse: 3 * GiB, quota: 3 * GiB + (GiB / 2));
         var filled = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Degraded, filled.Condition);
         Assert.Contains("is at 85% of its 3584.0 MiB quota", filled.Description);
 
-        status = Status(size: 3 * GiB + (GiB / 2), inUse: GiB);
+        status = CreateStatusResponse(size: 3 * GiB + (GiB / 2), inUse: GiB);
         Assert.Contains("Most of the file is free space: run 'etcdctl defrag'", (await EtcdHealth.CheckAsync(settings, Cancel)).Description);
     }
 
@@ -80,7 +80,7 @@ public sealed class NewerReleasesSpec
             if (call.Method == "Compact") return Denied;
             var requested = RangeRequest.Parser.ParseFrom(call.Request).Revision;
             if (requested > 0 && requested <= compacted) return Compacted;
-            return Serve(call, revision);
+            return DefaultResponse(call, revision);
         });
         using var connection = new EtcdConnection(Settings.For([member.Endpoint]), TimeProvider.System);
         var compactor = new Compactor(connection, new EtcdKeys("test/"), NoLogger.Instance);
@@ -108,15 +108,15 @@ public sealed class NewerReleasesSpec
         Assert.Equal(EtcdCondition.Unhealthy, health.Condition);
     }
 
-    private static IMessage Serve(FakeCall call, long revision = 1) => call.Method switch
+    private static IMessage DefaultResponse(FakeCall call, long revision = 1) => call.Method switch
     {
         "Range" => new RangeResponse { Header = new ResponseHeader { Revision = revision } },
         "Alarm" => new AlarmResponse(),
-        "Status" => Status(),
+        "Status" => CreateStatusResponse(),
         _ => throw new NotSupportedException(call.Method),
     };
 
-    private static StatusResponse Status(bool isLearner = false, long size = 1, long inUse = 1, long quota = 0) => new()
+    private static StatusResponse CreateStatusResponse(bool isLearner = false, long size = 1, long inUse = 1, long quota = 0) => new()
     {
         Header = new ResponseHeader { MemberId = 1 }, Leader = 1, IsLearner = isLearner, DbSize = size, DbSizeInUse = inUse, DbSizeQuota = quota,
     };

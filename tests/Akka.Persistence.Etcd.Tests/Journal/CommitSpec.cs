@@ -30,7 +30,7 @@ public sealed class CommitSpec : IDisposable
     [Fact]
     public async Task Recognizes_its_own_events_when_it_is_sent_again()
     {
-        var transaction = Transaction(NewWrite("a", 1, 3, "x"), NewWrite("b", 1, 2, "x"));
+        var transaction = CreateTransaction(NewWrite("a", 1, 3, "x"), NewWrite("b", 1, 2, "x"));
 
         Assert.All(await commit.RunAsync(transaction), Assert.Null);
         Assert.All(await commit.RunAsync(transaction), Assert.Null);
@@ -39,9 +39,9 @@ public sealed class CommitSpec : IDisposable
     [Fact]
     public async Task Reports_a_conflict_for_the_events_of_another_writer()
     {
-        await commit.RunAsync(Transaction(NewWrite("a", 1, 3, "x")));
+        await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 3, "x")));
 
-        var outcomes = await commit.RunAsync(Transaction(NewWrite("a", 1, 3, "y"), NewWrite("b", 1, 2, "y")));
+        var outcomes = await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 3, "y"), NewWrite("b", 1, 2, "y")));
 
         Assert.Equal(EtcdFault.Conflict, Assert.IsType<EtcdException>(outcomes[0]).Fault);
         Assert.Null(outcomes[1]);
@@ -54,8 +54,8 @@ public sealed class CommitSpec : IDisposable
         using var listener = Listen(seen);
 
         // No spec that runs in parallel commits exactly 97 events.
-        await commit.RunAsync(Transaction(NewWrite("a", 1, 97, "x")));
-        await commit.RunAsync(Transaction(NewWrite("a", 1, 97, "y")));
+        await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 97, "x")));
+        await commit.RunAsync(CreateTransaction(NewWrite("a", 1, 97, "y")));
 
         Assert.Equal(2, seen.Count(m => m == ("akka.persistence.etcd.commit.events", 97)));
         Assert.Contains(seen, m => m.Name == "akka.persistence.etcd.commit.duration" && m.Value > 0);
@@ -84,7 +84,7 @@ public sealed class CommitSpec : IDisposable
     private Write NewWrite(string id, int from, int to, string value) => new(
         id, value, [.. Enumerable.Range(from, to - from + 1).Select(n => new EventRecord(n, keys.Event(id, n), ByteString.CopyFromUtf8(value), [], EndsAtomicWrite: true))], from);
 
-    private Transaction Transaction(params Write[] writes)
+    private Transaction CreateTransaction(params Write[] writes)
     {
         var transaction = new Transaction(settings);
         Assert.All(writes, w => Assert.True(transaction.TryAdd(w)));

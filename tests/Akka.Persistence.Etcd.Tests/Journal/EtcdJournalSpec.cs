@@ -3,6 +3,6 @@ using Akka.Persistence.Etcd.Tests.Servers;
 
 namespace Akka.Persistence.Etcd.Tests.Journal;
 
-public sealed class EtcdJournalSpec(SharedEtcd etcd, ITestOutputHelper output) : JournalContract(etcd.Plugins(etcd.NewPrefix()), output);
+public sealed class EtcdJournalSpec(SharedEtcd etcd, ITestOutputHelper output) : JournalContract(etcd.CreatePluginConfig(etcd.NewPrefix()), output);
 
-public sealed class EtcdPersistentActorSpec(SharedEtcd etcd, ITestOutputHelper output) : PersistentActorContract(etcd.Plugins(etcd.NewPrefix()), output);
+public sealed class EtcdPersistentActorSpec(SharedEtcd etcd, ITestOutputHelper output) : PersistentActorContract(etcd.CreatePluginConfig(etcd.NewPrefix()), output);

@@ -25,16 +25,16 @@ public sealed class EtcdKeysSpec
         Gen.Select(Ids, Gen.Long[0, long.MaxValue], Gen.Long[0, long.MaxValue]).Seeded().Sample((id, x, y) =>
         {
             Assert.Equal(Math.Sign(x.CompareTo(y)), Math.Sign(Compare(Keys.Event(id, x), Keys.Event(id, y))));
-            Assert.Equal(x, EtcdKeys.SequenceNr(Keys.Event(id, x)));
+            Assert.Equal(x, EtcdKeys.ParseSequenceNr(Keys.Event(id, x)));
         });
 
     [Fact]
     public void Ids_and_tags_round_trip_through_keys() =>
         Gen.Select(Ids, Ids).Seeded().Sample((id, tag) =>
         {
-            Assert.Equal(id, Keys.PersistenceIdOf(Keys.PersistenceId(id)));
-            Assert.Equal(tag, EtcdKeys.TagOf(Keys.TagMark(id, tag)));
-            Assert.Equal(id, EtcdKeys.PersistenceIdBeforeLast(Keys.Tag(tag, id, 7)));
+            Assert.Equal(id, Keys.ParsePersistenceId(Keys.PersistenceId(id)));
+            Assert.Equal(tag, EtcdKeys.ParseTag(Keys.TagMark(id, tag)));
+            Assert.Equal(id, EtcdKeys.ParseEventPersistenceId(Keys.Tag(tag, id, 7)));
         });
 
     private static int Compare(ByteString x, ByteString y) => x.Span.SequenceCompareTo(y.Span);

@@ -17,7 +17,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
 
     public ValueTask InitializeAsync()
     {
-        config = etcd.Fresh(
+        config = etcd.CreateIsolatedConfig(
             $$"""
             akka {
               loglevel = ERROR
@@ -52,27 +52,27 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     public async Task The_singleton_runs_only_while_it_holds_the_lease()
     {
         var node = await JoinAsync();
-        var intruder = Lease(node, "lease-test-singleton-akka://lease-test/user/manager", "intruder");
+        var intruder = GetLease(node, "lease-test-singleton-akka://lease-test/user/manager", "intruder");
         Assert.True(await intruder.Acquire());
-        var life = new Life();
+        var counts = new LifecycleCounts();
 
         node.ActorOf(
-            ClusterSingletonManager.Props(Props.Create(() => new Only(life)), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(node)), "manager");
-        var other = Lease(node, "another", "a");
+            ClusterSingletonManager.Props(Props.Create(() => new CountingSingleton(counts)), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(node)), "manager");
+        var other = GetLease(node, "another", "a");
         for (var i = 0; i < 5; i++) Assert.True(await other.Acquire() && await other.Release());
-        Assert.Equal(0, life.Running);
+        Assert.Equal(0, counts.Running);
 
         Assert.True(await intruder.Release());
-        await Until.TrueAsync("the singleton runs", () => life.Running == 1);
+        await Until.TrueAsync("the singleton runs", () => counts.Running == 1);
 
         await DeleteLeaseAsync(node, "lease-test-singleton-akka://lease-test/user/manager");
-        await Until.TrueAsync("the singleton was stopped and runs again", () => life is { Started: >= 2, Running: 1 });
+        await Until.TrueAsync("the singleton was stopped and runs again", () => counts is { Started: >= 2, Running: 1 });
     }
 
     [Fact]
     public async Task With_lease_majority_the_survivor_of_two_nodes_stays_up()
     {
-        var (first, second) = await PairAsync();
+        var (first, second) = await StartTwoNodesAsync();
         await first.Terminate();
         await Until.TrueAsync("the survivor has removed the dead node", () => Akka.Cluster.Cluster.Get(second).State.Members.Count == 1);
         Assert.False(Akka.Cluster.Cluster.Get(second).IsTerminated);
@@ -81,13 +81,13 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
     [Fact]
     public async Task With_lease_majority_the_side_without_the_lease_terminates()
     {
-        var (first, second) = await PairAsync();
-        Assert.True(await Lease(second, "lease-test-akka-sbr", "the other side").Acquire());
+        var (first, second) = await StartTwoNodesAsync();
+        Assert.True(await GetLease(second, "lease-test-akka-sbr", "the other side").Acquire());
         await first.Terminate();
         await Until.TrueAsync("the survivor has ended", () => Akka.Cluster.Cluster.Get(second).IsTerminated);
     }
 
-    private async Task<(ActorSystem LowestAddress, ActorSystem Other)> PairAsync()
+    private async Task<(ActorSystem LowestAddress, ActorSystem Other)> StartTwoNodesAsync()
     {
         var seed = await JoinAsync();
         var joiner = await JoinAsync(seed);
@@ -106,7 +106,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         return node;
     }
 
-    private static Coordination.Lease Lease(ActorSystem node, string name, string owner) => LeaseProvider.Get(node).GetLease(name, LeasePath, owner);
+    private static Coordination.Lease GetLease(ActorSystem node, string name, string owner) => LeaseProvider.Get(node).GetLease(name, LeasePath, owner);
 
     private static Task DeleteLeaseAsync(ActorSystem node, string name)
     {
@@ -115,7 +115,7 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         return own.Connection.CallAsync("Delete", (e, o) => e.Kv.DeleteRangeAsync(request, o));
     }
 
-    private sealed class Life
+    private sealed class LifecycleCounts
     {
         private int running;
         private int started;
@@ -133,11 +133,11 @@ public sealed class ClusterLeaseSpec(SharedEtcd etcd) : IAsyncLifetime
         public void Stop() => Interlocked.Decrement(ref running);
     }
 
-    private sealed class Only(Life life) : UntypedActor
+    private sealed class CountingSingleton(LifecycleCounts counts) : UntypedActor
     {
-        protected override void PreStart() => life.Start();
+        protected override void PreStart() => counts.Start();
 
-        protected override void PostStop() => life.Stop();
+        protected override void PostStop() => counts.Stop();
 
         protected override void OnReceive(object message) => Unhandled(message);
     }

@@ -15,7 +15,7 @@ public sealed class HeldLeaseSpec
         using var server = new BreakingServer();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
         var calls = new LeaseCalls(connection, ByteString.CopyFromUtf8("key"), "name", "owner");
-        var time = new HoldingTime(TimeProvider.System, TimeSpan.FromSeconds(2), HoldingTime.Now(TimeProvider.System));
+        var time = new LeaseValidity(TimeProvider.System, TimeSpan.FromSeconds(2), LeaseValidity.Now(TimeProvider.System));
         var lost = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
         using var held = new HeldLease(1, calls, time, TimeProvider.System, NoLogger.Instance, (_, cause) => lost.SetResult(cause));
 
@@ -23,7 +23,7 @@ public sealed class HeldLeaseSpec
 
         var cause = Assert.IsType<EtcdException>(await lost.Task.WaitAsync(Patience, TimeProvider.System));
         Assert.Contains($"Keep-alive of lease 'name' by 'owner' failed: etcd at {server.Endpoint}", cause.Message);
-        Assert.False(held.IsCertain);
-        Assert.True(server.Broken > 0);
+        Assert.False(held.IsValid);
+        Assert.True(server.BrokenRequestCount > 0);
     }
 }

@@ -10,23 +10,23 @@ public sealed class HoldingTimeSpec
     [Fact]
     public void Expires_at_four_fifths_of_the_TTL_measured_from_the_request()
     {
-        var time = new HoldingTime(clock, TimeSpan.FromSeconds(10), HoldingTime.Now(clock));
+        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.Now(clock));
         clock.Advance(TimeSpan.FromSeconds(7));
-        Assert.Equal(TimeSpan.FromSeconds(1), time.Left);
-        Assert.False(time.IsOver);
+        Assert.Equal(TimeSpan.FromSeconds(1), time.Remaining);
+        Assert.False(time.IsExpired);
         clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.True(time.IsOver);
+        Assert.True(time.IsExpired);
     }
 
     [Fact]
     public void A_renewal_counts_from_the_time_of_its_request()
     {
-        var time = new HoldingTime(clock, TimeSpan.FromSeconds(10), HoldingTime.Now(clock));
+        var time = new LeaseValidity(clock, TimeSpan.FromSeconds(10), LeaseValidity.Now(clock));
         clock.Advance(TimeSpan.FromSeconds(3));
-        var asked = HoldingTime.Now(clock);
+        var asked = LeaseValidity.Now(clock);
         clock.Advance(TimeSpan.FromSeconds(2));
         time.Renew(asked);
-        Assert.Equal(TimeSpan.FromSeconds(6), time.Left);
+        Assert.Equal(TimeSpan.FromSeconds(6), time.Remaining);
     }
 
     [Theory]
@@ -35,9 +35,9 @@ public sealed class HoldingTimeSpec
     public void Counts_suspended_time_and_ignores_a_wall_clock_set_back(int monotonic, int wall)
     {
         var clocks = new TwoClocks();
-        var time = new HoldingTime(clocks, TimeSpan.FromSeconds(10), HoldingTime.Now(clocks));
+        var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.Now(clocks));
         (clocks.Monotonic, clocks.Wall) = (monotonic, wall);
-        Assert.True(time.IsOver);
+        Assert.True(time.IsExpired);
     }
 
     private sealed class TwoClocks : TimeProvider

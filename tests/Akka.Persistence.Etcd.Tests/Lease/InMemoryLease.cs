@@ -28,7 +28,7 @@ public sealed class InMemoryLease(LeaseSettings settings) : Coordination.Lease(s
 
     public override bool CheckLease() => Holders.TryGetValue(Settings.LeaseName, out var holder) && holder == this;
 
-    internal static void TakeAway(string name)
+    internal static void Revoke(string name)
     {
         if (Holders.TryRemove(name, out var holder)) holder.lost?.Invoke(null);
     }

@@ -9,9 +9,9 @@ public sealed class InMemoryLeaseSpec : LeaseContract
     protected override Task<Config> ConfigureAsync() =>
         Task.FromResult(ConfigurationFactory.ParseString($"in-memory-lease.lease-class = \"{typeof(InMemoryLease).AssemblyQualifiedName}\""));
 
-    protected override Task TakeAwayAsync(string leaseName)
+    protected override Task RevokeAsync(string leaseName)
     {
-        InMemoryLease.TakeAway(leaseName);
+        InMemoryLease.Revoke(leaseName);
         return Task.CompletedTask;
     }
 }

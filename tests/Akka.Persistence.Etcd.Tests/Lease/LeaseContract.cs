@@ -8,7 +8,7 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 /// <summary>The guarantee of <see cref="AkkaLease"/>: one owner at a time holds a named lease, until it releases or loses it. Each implementation's spec derives from this class and supplies the configuration.</summary>
 public abstract class LeaseContract : IAsyncLifetime
 {
-    private static int opened;
+    private static int nameCounter;
 
     private readonly List<ActorSystem> nodes = [];
 
@@ -20,7 +20,7 @@ public abstract class LeaseContract : IAsyncLifetime
     protected virtual string LeasePath => "akka.coordination.lease.etcd";
 
     /// <summary>Revokes the lease from its owner, as a store failure would.</summary>
-    protected abstract Task TakeAwayAsync(string leaseName);
+    protected abstract Task RevokeAsync(string leaseName);
 
     public virtual async ValueTask InitializeAsync()
     {
@@ -38,7 +38,7 @@ public abstract class LeaseContract : IAsyncLifetime
     /// <param name="node">The index of the requesting actor system, 0 or 1.</param>
     protected AkkaLease Open(string name, string owner, int node = 0) => LeaseProvider.Get(nodes[node]).GetLease(name, LeasePath, owner);
 
-    protected static string NewName() => $"lease/{Interlocked.Increment(ref opened)} ä";
+    protected static string NewName() => $"lease/{Interlocked.Increment(ref nameCounter)} ä";
 
     [Fact]
     public async Task A_free_lease_can_be_acquired()
@@ -138,7 +138,7 @@ public abstract class LeaseContract : IAsyncLifetime
             lost.TrySetResult();
         }));
 
-        await TakeAwayAsync(name);
+        await RevokeAsync(name);
 
         await lost.Task.WaitAsync(Patience, TimeProvider.System);
         Assert.False(lease.CheckLease());
@@ -159,7 +159,7 @@ public abstract class LeaseContract : IAsyncLifetime
         Assert.True(await lease.Release());
 
         Assert.True(await lease.Acquire(_ => lost.TrySetResult("after the loss")));
-        await TakeAwayAsync(name);
+        await RevokeAsync(name);
 
         Assert.Equal("after the loss", await lost.Task.WaitAsync(Patience, TimeProvider.System));
     }

@@ -10,7 +10,7 @@ namespace Akka.Persistence.Etcd.Tests.Lease;
 public sealed class LeaseFaultsSpec : IAsyncLifetime
 {
     // Long enough for an election on a busy machine.
-    private const string Patiently = "heartbeat-timeout = 9s";
+    private const string LongHeartbeatTimeout = "heartbeat-timeout = 9s";
 
     private readonly List<ActorSystem> nodes = [];
     private EtcdCluster cluster = null!;
@@ -27,7 +27,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     public async Task A_disconnected_owner_detects_the_loss_before_another_acquires_the_lease()
     {
         // Avoid the leader, because a new leader resets the TTL of all leases.
-        var used = (await cluster.FollowersAsync())[0];
+        var used = (await cluster.GetNonLeadersAsync())[0];
         var a = Open("a", [used.Endpoint]);
         var b = Open("b", cluster.Endpoints.Where(e => e != used.Endpoint));
         var lost = new TaskCompletionSource<Exception?>(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -36,7 +36,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
         Assert.False(await b.Acquire());
 
         await used.KillAsync();
-        while (!await TryAsync(b)) await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
+        while (!await TryAcquireAsync(b)) await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
         Assert.False(a.CheckLease());
         var cause = await lost.Task.WaitAsync(Patience, TimeProvider.System);
         Assert.Contains(used.Endpoint, cause!.Message);
@@ -47,8 +47,8 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     [InlineData(false)]
     public async Task An_owner_keeps_its_lease_while_one_member_is_killed_or_frozen(bool killed)
     {
-        var a = Open("a", cluster.Endpoints, Patiently);
-        var b = Open("b", cluster.Endpoints, Patiently);
+        var a = Open("a", cluster.Endpoints, LongHeartbeatTimeout);
+        var b = Open("b", cluster.Endpoints, LongHeartbeatTimeout);
         var lost = 0;
         Assert.True(await a.Acquire(_ => lost++));
         var used = cluster.Members.Single(m => m.Endpoint == EtcdPersistence.Get(nodes[0]).Connection.Current.ToString());
@@ -61,7 +61,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
             var since = TimeProvider.System.GetTimestamp();
             while (TimeProvider.System.GetElapsedTime(since) < TimeSpan.FromSeconds(10))
             {
-                Assert.False(await TryAsync(b), "b has the lease");
+                Assert.False(await TryAcquireAsync(b), "b has the lease");
                 await Task.Delay(TimeSpan.FromMilliseconds(20), TimeProvider.System);
             }
 
@@ -77,7 +77,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     [Fact]
     public async Task Competing_owners_never_hold_the_lease_at_once()
     {
-        var owners = new[] { Open("a", cluster.Endpoints, Patiently), Open("b", cluster.Endpoints, Patiently) };
+        var owners = new[] { Open("a", cluster.Endpoints, LongHeartbeatTimeout), Open("b", cluster.Endpoints, LongHeartbeatTimeout) };
         var (holders, turns) = (0, 0);
         await Task.WhenAll(owners.Select(owner => Task.Run(async () =>
         {
@@ -113,7 +113,7 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     }
 
     // Acquiring can fail during a leader election.
-    private static async Task<bool> TryAsync(AkkaLease lease)
+    private static async Task<bool> TryAcquireAsync(AkkaLease lease)
     {
         try
         {

@@ -7,23 +7,23 @@ namespace Akka.Persistence.Etcd.Tests.Manual;
 
 public sealed partial class ManualSpec
 {
-    private static readonly string Folder = Path.GetDirectoryName(Here())!;
-    private static readonly string Manual = File.ReadAllText(Path.Combine(Folder, "../../../src/Akka.Persistence.Etcd/README.md"));
+    private static readonly string SourceDirectory = Path.GetDirectoryName(GetSourcePath())!;
+    private static readonly string Manual = File.ReadAllText(Path.Combine(SourceDirectory, "../../../src/Akka.Persistence.Etcd/README.md"));
 
     [Fact]
     public void The_README_code_snippets_compile()
     {
-        var compiled = Words(File.ReadAllText(Path.Combine(Folder, "Snippets.cs")));
-        var snippets = Blocks("csharp");
+        var compiled = NormalizeWhitespace(File.ReadAllText(Path.Combine(SourceDirectory, "Snippets.cs")));
+        var snippets = FindCodeBlocks("csharp");
 
         Assert.NotEmpty(snippets);
-        Assert.All(snippets, snippet => Assert.Contains(Words(snippet), compiled, StringComparison.Ordinal));
+        Assert.All(snippets, snippet => Assert.Contains(NormalizeWhitespace(snippet), compiled, StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task The_README_configuration_examples_are_valid()
     {
-        var blocks = Blocks("hocon");
+        var blocks = FindCodeBlocks("hocon");
         Assert.NotEmpty(blocks);
         foreach (var block in blocks)
         {
@@ -31,20 +31,20 @@ public sealed partial class ManualSpec
             using var system = ActorSystem.Create("manual", config);
             var journals = config.GetConfig("akka.persistence.journal");
             foreach (var id in journals.AsEnumerable().Where(j => j.Value.IsObject()).Select(j => j.Key))
-                Assert.NotEmpty(EtcdPersistence.Get(system).Of($"akka.persistence.journal.{id}", journals.GetConfig(id)).Settings.Endpoints);
+                Assert.NotEmpty(EtcdPersistence.Get(system).GetAccess($"akka.persistence.journal.{id}", journals.GetConfig(id)).Settings.Endpoints);
             await system.Terminate();
         }
     }
 
-    private static List<string> Blocks(string language) => [.. Fenced().Matches(Manual).Where(m => m.Groups["language"].Value == language).Select(m => m.Groups["text"].Value)];
+    private static List<string> FindCodeBlocks(string language) => [.. CodeBlockPattern().Matches(Manual).Where(m => m.Groups["language"].Value == language).Select(m => m.Groups["text"].Value)];
 
-    private static string Words(string text) => Blanks().Replace(text, " ").Trim();
+    private static string NormalizeWhitespace(string text) => WhitespacePattern().Replace(text, " ").Trim();
 
-    private static string Here([CallerFilePath] string path = "") => path;
+    private static string GetSourcePath([CallerFilePath] string path = "") => path;
 
     [GeneratedRegex(@"^```(?<language>\w+)\n(?<text>.*?)^```", RegexOptions.Multiline | RegexOptions.Singleline | RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Fenced();
+    private static partial Regex CodeBlockPattern();
 
     [GeneratedRegex(@"\s+", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Blanks();
+    private static partial Regex WhitespacePattern();
 }

@@ -9,13 +9,13 @@ public sealed class PublicSurfaceSpec
     private const BindingFlags Declared =
         BindingFlags.Public | BindingFlags.NonPublic | BindingFlags.Instance | BindingFlags.Static | BindingFlags.DeclaredOnly;
 
-    private static readonly string[] Listed = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(Here())!, "public-surface.txt"));
-    private static readonly string[] Present = [.. typeof(EtcdPersistence).Assembly.GetExportedTypes().SelectMany(LinesOf).Order(StringComparer.Ordinal)];
+    private static readonly string[] ListedApi = File.ReadAllLines(Path.Combine(Path.GetDirectoryName(GetSourcePath())!, "public-surface.txt"));
+    private static readonly string[] ActualApi = [.. typeof(EtcdPersistence).Assembly.GetExportedTypes().SelectMany(DescribeType).Order(StringComparer.Ordinal)];
 
     [Fact]
     public void No_listed_public_API_is_removed()
     {
-        var gone = Listed.Except(Present).ToList();
+        var gone = ListedApi.Except(ActualApi).ToList();
 
         Assert.True(gone.Count == 0, "Programs use this, and break without it. Keep it, beside what is to take its place:\n" + string.Join('\n', gone));
     }
@@ -23,28 +23,28 @@ public sealed class PublicSurfaceSpec
     [Fact]
     public void All_public_API_is_listed()
     {
-        var missing = Present.Except(Listed).ToList();
+        var missing = ActualApi.Except(ListedApi).ToList();
 
         Assert.True(missing.Count == 0, "What is public stays. Make it internal, or add these lines to public-surface.txt:\n" + string.Join('\n', missing));
     }
 
-    private static IEnumerable<string> LinesOf(Type type)
+    private static IEnumerable<string> DescribeType(Type type)
     {
         yield return type.FullName!;
         foreach (var field in type.GetFields(Declared).Where(f => (f.IsPublic || f.IsFamily || f.IsFamilyOrAssembly) && !f.IsSpecialName))
-            yield return $"{type.FullName}.{field.Name}: {NameOf(field.FieldType)}{(field.IsLiteral ? $" = {field.GetRawConstantValue()}" : "")}";
+            yield return $"{type.FullName}.{field.Name}: {FormatTypeName(field.FieldType)}{(field.IsLiteral ? $" = {field.GetRawConstantValue()}" : "")}";
         if (type.IsEnum) yield break;
-        if (type.BaseType is { } parent && parent != typeof(object)) yield return $"{type.FullName}: {NameOf(parent)}";
+        if (type.BaseType is { } parent && parent != typeof(object)) yield return $"{type.FullName}: {FormatTypeName(parent)}";
         foreach (var one in type.GetInterfaces().Except(type.BaseType?.GetInterfaces() ?? []).Where(i => i.IsVisible))
-            yield return $"{type.FullName}: {NameOf(one)}";
-        foreach (var method in type.GetMembers(Declared).OfType<MethodBase>().Where(m => IsForOthers(m, type)))
+            yield return $"{type.FullName}: {FormatTypeName(one)}";
+        foreach (var method in type.GetMembers(Declared).OfType<MethodBase>().Where(m => IsPublicApi(m, type)))
         {
-            var result = method is MethodInfo info ? $": {(info.IsStatic ? "static " : "")}{NameOf(info.ReturnType)}" : "";
-            yield return $"{type.FullName}{(method.IsConstructor ? "" : ".")}{method.Name}({string.Join(", ", method.GetParameters().Select(Text))}){result}";
+            var result = method is MethodInfo info ? $": {(info.IsStatic ? "static " : "")}{FormatTypeName(info.ReturnType)}" : "";
+            yield return $"{type.FullName}{(method.IsConstructor ? "" : ".")}{method.Name}({string.Join(", ", method.GetParameters().Select(FormatParameter))}){result}";
         }
     }
 
-    private static bool IsForOthers(MethodBase method, Type type)
+    private static bool IsPublicApi(MethodBase method, Type type)
     {
         if (!method.IsPublic && (type.IsSealed || !(method.IsFamily || method.IsFamilyOrAssembly))) return false;
         // An override is covered by its base declaration.
@@ -53,11 +53,11 @@ public sealed class PublicSurfaceSpec
         return !method.IsDefined(typeof(CompilerGeneratedAttribute)) || method.Name.Split('_')[0] is "get" or "set";
     }
 
-    private static string Text(ParameterInfo parameter) =>
-        $"{NameOf(parameter.ParameterType)} {parameter.Name}{(parameter.HasDefaultValue ? $" = {parameter.RawDefaultValue ?? "default"}" : "")}";
+    private static string FormatParameter(ParameterInfo parameter) =>
+        $"{FormatTypeName(parameter.ParameterType)} {parameter.Name}{(parameter.HasDefaultValue ? $" = {parameter.RawDefaultValue ?? "default"}" : "")}";
 
-    private static string NameOf(Type type) =>
-        type.IsGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(NameOf))}>" : type.Name;
+    private static string FormatTypeName(Type type) =>
+        type.IsGenericType ? $"{type.Name.Split('`')[0]}<{string.Join(", ", type.GetGenericArguments().Select(FormatTypeName))}>" : type.Name;
 
-    private static string Here([CallerFilePath] string path = "") => path;
+    private static string GetSourcePath([CallerFilePath] string path = "") => path;
 }

@@ -14,9 +14,9 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
 {
     protected override string JournalId => JournalSettings.Section;
 
-    private EtcdReadJournal All => Journal<EtcdReadJournal>();
+    private EtcdReadJournal ReadJournal => Journal<EtcdReadJournal>();
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh(
+    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig(
         $"{EtcdReadJournal.Identifier} {{ tag-buffer = 4, page-events = 2, max-operations = 2 }}\n{JournalSettings.Section} {{ max-transaction-size = 16KiB, chunk-size = 16KiB }}"));
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
@@ -24,55 +24,55 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
     [Fact]
     public async Task Returns_events_in_write_order_and_resumes_from_an_offset()
     {
-        var writers = new[] { await WrittenAsync("z"), await WrittenAsync("m"), await WrittenAsync("a") };
+        var writers = new[] { await CreateWriterAsync("z"), await CreateWriterAsync("m"), await CreateWriterAsync("a") };
         for (var i = 0; i < 9; i++) await WriteAsync(writers[i % 3], $"{i}");
-        await WriteAtOnceAsync(writers[1], ["9", "10", "11", "12", "13", "14"]);
+        await WriteAtomicallyAsync(writers[1], ["9", "10", "11", "12", "13", "14"]);
         string[] large = [.. Enumerable.Range(0, 3).Select(i => $"{15 + i}{new string(' ', 9_000)}")];
-        await WriteAtOnceAsync(writers[0], large);
+        await WriteAtomicallyAsync(writers[0], large);
 
-        var events = await AllAsync(All.CurrentAllEvents(Offset.NoOffset()));
+        var events = await ReadAllAsync(ReadJournal.CurrentAllEvents(Offset.NoOffset()));
 
         Assert.Equal(Enumerable.Range(0, 18), events.Select(e => int.Parse((string)e.Event)));
         for (var i = 0; i < events.Count; i += 5)
-            Assert.Equal(events.Skip(i + 1).Select(e => e.Offset), (await AllAsync(All.CurrentAllEvents(events[i].Offset))).Select(e => e.Offset));
-        Assert.Equal(["13", "14"], (await AllAsync(All.CurrentAllEvents(Offset.FromEnd(3)))).Take(2).Select(e => e.Event));
+            Assert.Equal(events.Skip(i + 1).Select(e => e.Offset), (await ReadAllAsync(ReadJournal.CurrentAllEvents(events[i].Offset))).Select(e => e.Offset));
+        Assert.Equal(["13", "14"], (await ReadAllAsync(ReadJournal.CurrentAllEvents(Offset.FromEnd(3)))).Take(2).Select(e => e.Event));
     }
 
     [Fact]
     public async Task Live_query_emits_later_events_and_loses_none_after_a_delete()
     {
-        var (one, other) = (await WrittenAsync("one", "1", "2"), await WrittenAsync("other", "3"));
-        var probe = Probe(All.AllEvents(Offset.NoOffset()));
+        var (one, other) = (await CreateWriterAsync("one", "1", "2"), await CreateWriterAsync("other", "3"));
+        var probe = Probe(ReadJournal.AllEvents(Offset.NoOffset()));
         Assert.Equal(["1", "2", "3"], (await probe.NextAsync(3)).Select(e => e.Event));
-        probe.Ask();
+        probe.RequestNext();
 
         await DeleteAsync(one, 2);
-        await WriteAtOnceAsync(other, ["4", "5"]);
+        await WriteAtomicallyAsync(other, ["4", "5"]);
         await WriteAsync(one, "6");
 
         var later = await probe.NextAsync(3);
         Assert.Equal(["4", "5", "6"], later.Select(e => e.Event));
         probe.Cancel();
-        Assert.Equal("6", Assert.Single(await AllAsync(All.CurrentAllEvents(later[1].Offset))).Event);
+        Assert.Equal("6", Assert.Single(await ReadAllAsync(ReadJournal.CurrentAllEvents(later[1].Offset))).Event);
     }
 
     [Fact]
     public async Task Finite_queries_complete_after_the_last_element_without_further_demand()
     {
-        await WrittenAsync("f", "1 #f", "2 #f");
+        await CreateWriterAsync("f", "1 #f", "2 #f");
 
-        await EndsAfterAsync(2, All.CurrentEventsByPersistenceId("f", 0, long.MaxValue));
-        await EndsAfterAsync(2, All.EventsByPersistenceId("f", 0, 2));
-        await EndsAfterAsync(2, All.CurrentEventsByTag("f", Offset.NoOffset()));
-        await EndsAfterAsync(2, All.CurrentAllEvents(Offset.NoOffset()));
-        await EndsAfterAsync(1, All.CurrentPersistenceIds());
+        await AssertCompletesAfterAsync(2, ReadJournal.CurrentEventsByPersistenceId("f", 0, long.MaxValue));
+        await AssertCompletesAfterAsync(2, ReadJournal.EventsByPersistenceId("f", 0, 2));
+        await AssertCompletesAfterAsync(2, ReadJournal.CurrentEventsByTag("f", Offset.NoOffset()));
+        await AssertCompletesAfterAsync(2, ReadJournal.CurrentAllEvents(Offset.NoOffset()));
+        await AssertCompletesAfterAsync(1, ReadJournal.CurrentPersistenceIds());
     }
 
-    private async Task EndsAfterAsync<T>(int count, Akka.Streams.Dsl.Source<T, NotUsed> source)
+    private async Task AssertCompletesAfterAsync<T>(int count, Akka.Streams.Dsl.Source<T, NotUsed> source)
     {
         var reader = new ExactReader<T>(count);
         source.RunWith(Akka.Streams.Dsl.Sink.FromSubscriber(reader), Materializer);
-        Assert.Equal(count, await reader.Ended.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System));
+        Assert.Equal(count, await reader.Completion.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System));
     }
 
     /// <summary>Requests exactly the given number of elements, all at once.</summary>
@@ -81,7 +81,7 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
         private readonly TaskCompletionSource<int> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
         private int read;
 
-        public Task<int> Ended => ended.Task;
+        public Task<int> Completion => ended.Task;
 
         public void OnSubscribe(ISubscription subscription) => subscription.Request(count);
 

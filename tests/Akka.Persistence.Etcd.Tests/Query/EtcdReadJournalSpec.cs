@@ -11,7 +11,7 @@ public sealed class EtcdEventsByIdSpec(SharedEtcd etcd) : EventsByIdContract
 {
     protected override string JournalId => JournalSettings.Section;
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh());
+    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
@@ -21,7 +21,7 @@ public sealed class EtcdEventsByIdInSmallPiecesSpec(SharedEtcd etcd) : EventsByI
 {
     protected override string JournalId => JournalSettings.Section;
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh($"{EtcdReadJournal.Identifier}.page-events = 4"));
+    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig($"{EtcdReadJournal.Identifier}.page-events = 4"));
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
@@ -30,7 +30,7 @@ public sealed class EtcdPersistenceIdsSpec(SharedEtcd etcd) : PersistenceIdsCont
 {
     protected override string JournalId => JournalSettings.Section;
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh());
+    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
@@ -39,9 +39,9 @@ public sealed class EtcdEventsByTagSpec(SharedEtcd etcd) : EventsByTagContract
 {
     protected override string JournalId => JournalSettings.Section;
 
-    protected override bool ReadsFromEnd => true;
+    protected override bool SupportsOffsetFromEnd => true;
 
-    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.Fresh());
+    protected override Task<Config> ConfigureAsync() => Task.FromResult(etcd.CreateIsolatedConfig());
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }
@@ -52,7 +52,7 @@ public sealed class EtcdEventsByTagInSmallPiecesSpec(SharedEtcd etcd) : EventsBy
     protected override string JournalId => JournalSettings.Section;
 
     protected override Task<Config> ConfigureAsync() =>
-        Task.FromResult(etcd.Fresh($"{EtcdReadJournal.Identifier} {{ tag-buffer = 3, page-events = 2, max-operations = 2 }}"));
+        Task.FromResult(etcd.CreateIsolatedConfig($"{EtcdReadJournal.Identifier} {{ tag-buffer = 3, page-events = 2, max-operations = 2 }}"));
 
     protected override IReadJournal Open(ActorSystem system) => PersistenceQuery.Get(system).ReadJournalFor<EtcdReadJournal>(EtcdReadJournal.Identifier);
 }

@@ -15,21 +15,21 @@ internal sealed class EventWriter : UntypedPersistentActor
 
     protected override void OnCommand(object message)
     {
-        var asker = Sender;
+        var replyTo = Sender;
         switch (message)
         {
             case Write write:
-                PersistFrom(write.Events, asker);
+                PersistSequentially(write.Events, replyTo);
                 break;
-            case WriteAtOnce write:
-                var open = write.Events.Length;
+            case WriteAtomically write:
+                var remaining = write.Events.Length;
                 PersistAll(write.Events, _ =>
                 {
-                    if (--open == 0) asker.Tell(LastSequenceNr);
+                    if (--remaining == 0) replyTo.Tell(LastSequenceNr);
                 });
                 break;
             case Delete delete:
-                deleter = asker;
+                deleter = replyTo;
                 DeleteMessages(delete.ToSequenceNr);
                 break;
             case DeleteMessagesSuccess success: deleter.Tell(success.ToSequenceNr); break;
@@ -37,10 +37,10 @@ internal sealed class EventWriter : UntypedPersistentActor
         }
     }
 
-    private void PersistFrom(ImmutableArray<string> events, IActorRef asker) => Persist(events[0], _ =>
+    private void PersistSequentially(ImmutableArray<string> events, IActorRef asker) => Persist(events[0], _ =>
     {
         if (events.Length == 1) asker.Tell(LastSequenceNr);
-        else PersistFrom(events[1..], asker);
+        else PersistSequentially(events[1..], asker);
     });
 
     protected override void OnRecover(object message)
@@ -50,7 +50,7 @@ internal sealed class EventWriter : UntypedPersistentActor
 
     internal sealed record Write(ImmutableArray<string> Events);
 
-    internal sealed record WriteAtOnce(ImmutableArray<string> Events);
+    internal sealed record WriteAtomically(ImmutableArray<string> Events);
 
     internal sealed record Delete(long ToSequenceNr);
 }

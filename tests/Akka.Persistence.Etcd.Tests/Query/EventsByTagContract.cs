@@ -11,31 +11,31 @@ public abstract class EventsByTagContract : ReadJournalContract
     private IEventsByTagQuery Live => Journal<IEventsByTagQuery>();
 
     /// <summary>Whether the journal supports <see cref="Offset.FromEnd"/>.</summary>
-    protected virtual bool ReadsFromEnd => false;
+    protected virtual bool SupportsOffsetFromEnd => false;
 
     [Fact]
     public async Task Current_query_returns_tagged_events_with_metadata_and_completes()
     {
-        var a = await WrittenAsync("a", "plain", "apple #green #fruit");
-        await WrittenAsync("b", "car #black");
+        var a = await CreateWriterAsync("a", "plain", "apple #green #fruit");
+        await CreateWriterAsync("b", "car #black");
         await WriteAsync(a, "plain", "banana #green #fruit");
 
-        var green = await AllAsync(Current.CurrentEventsByTag("green", Offset.NoOffset()));
+        var green = await ReadAllAsync(Current.CurrentEventsByTag("green", Offset.NoOffset()));
 
         Assert.Equal([("a", 2L, "apple #green #fruit"), ("a", 4L, "banana #green #fruit")], green.Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event)));
         Assert.All(green, e => Assert.True(e.Timestamp > 0));
         Assert.All(green, e => Assert.Equal(["fruit", "green"], e.Tags.Order()));
-        Assert.Equal("car #black", Assert.Single(await AllAsync(Current.CurrentEventsByTag("black", Offset.NoOffset()))).Event);
-        Assert.Empty(await AllAsync(Current.CurrentEventsByTag("gree", Offset.NoOffset())));
+        Assert.Equal("car #black", Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("black", Offset.NoOffset()))).Event);
+        Assert.Empty(await ReadAllAsync(Current.CurrentEventsByTag("gree", Offset.NoOffset())));
     }
 
     [Fact]
     public async Task Current_query_returns_events_in_write_order_across_ids()
     {
-        var writers = new[] { await WrittenAsync("z"), await WrittenAsync("m"), await WrittenAsync("a") };
+        var writers = new[] { await CreateWriterAsync("z"), await CreateWriterAsync("m"), await CreateWriterAsync("a") };
         for (var i = 0; i < 30; i++) await WriteAsync(writers[i % 3], $"{i} #t");
 
-        var events = await AllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()));
+        var events = await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()));
 
         Assert.Equal(Enumerable.Range(0, 30).Select(i => $"{i} #t"), events.Select(e => e.Event));
         Assert.All(events.Zip(events.Skip(1)), p => Assert.True(p.Item1.Offset.CompareTo(p.Item2.Offset) < 0));
@@ -44,9 +44,9 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task Events_of_an_atomic_write_are_ordered_with_distinct_offsets()
     {
-        var writer = await WrittenAsync("once");
-        await WriteAtOnceAsync(writer, Enumerable.Range(0, 20).Select(i => i % 2 == 0 ? $"{i} #even" : $"{i}"));
-        var events = await AllAsync(Current.CurrentEventsByTag("even", Offset.NoOffset()));
+        var writer = await CreateWriterAsync("once");
+        await WriteAtomicallyAsync(writer, Enumerable.Range(0, 20).Select(i => i % 2 == 0 ? $"{i} #even" : $"{i}"));
+        var events = await ReadAllAsync(Current.CurrentEventsByTag("even", Offset.NoOffset()));
         Assert.Equal(Enumerable.Range(0, 10).Select(i => $"{2 * i} #even"), events.Select(e => e.Event));
         Assert.All(events.Zip(events.Skip(1)), p => Assert.True(p.Item1.Offset.CompareTo(p.Item2.Offset) < 0));
     }
@@ -54,13 +54,13 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task Current_query_resumes_after_any_offset()
     {
-        var writer = await WrittenAsync("o", [.. Enumerable.Range(0, 5).Select(i => $"{i} #o")]);
-        await WriteAtOnceAsync(writer, Enumerable.Range(5, 5).Select(i => $"{i} #o"));
-        var events = await AllAsync(Current.CurrentEventsByTag("o", Offset.NoOffset()));
+        var writer = await CreateWriterAsync("o", [.. Enumerable.Range(0, 5).Select(i => $"{i} #o")]);
+        await WriteAtomicallyAsync(writer, Enumerable.Range(5, 5).Select(i => $"{i} #o"));
+        var events = await ReadAllAsync(Current.CurrentEventsByTag("o", Offset.NoOffset()));
         Assert.Equal(10, events.Count);
         for (var i = 0; i < 10; i++)
         {
-            var rest = await AllAsync(Current.CurrentEventsByTag("o", events[i].Offset));
+            var rest = await ReadAllAsync(Current.CurrentEventsByTag("o", events[i].Offset));
             Assert.Equal(events.Skip(i + 1).Select(e => e.Event), rest.Select(e => e.Event));
         }
     }
@@ -68,35 +68,35 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task Current_query_omits_deleted_events()
     {
-        var writer = await WrittenAsync("d", "1 #t", "2 #t", "3 #t");
+        var writer = await CreateWriterAsync("d", "1 #t", "2 #t", "3 #t");
         await DeleteAsync(writer, 2);
-        Assert.Equal("3 #t", Assert.Single(await AllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()))).Event);
+        Assert.Equal("3 #t", Assert.Single(await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.NoOffset()))).Event);
     }
 
     [Fact]
     public async Task Current_query_omits_events_persisted_after_it_started()
     {
-        var writer = await WrittenAsync("n", "1 #t", "2 #t", "3 #t");
+        var writer = await CreateWriterAsync("n", "1 #t", "2 #t", "3 #t");
         var probe = Probe(Current.CurrentEventsByTag("t", Offset.NoOffset()));
         Assert.Equal("1 #t", (await probe.NextAsync()).Event);
         await WriteAsync(writer, "4 #t");
         Assert.Equal(["2 #t", "3 #t"], (await probe.NextAsync(2)).Select(e => e.Event));
-        await probe.EndAsync();
+        await probe.ExpectCompletionAsync();
     }
 
     [Fact]
     public async Task Live_query_emits_events_persisted_later()
     {
-        var a = await WrittenAsync("a", "1 #t");
+        var a = await CreateWriterAsync("a", "1 #t");
         var probe = Probe(Live.EventsByTag("t", Offset.NoOffset()));
         Assert.Equal("1 #t", (await probe.NextAsync()).Event);
-        probe.Ask();
+        probe.RequestNext();
 
         await WriteAsync(a, "not", "2 #t");
-        await WrittenAsync("b", "3 #t");
+        await CreateWriterAsync("b", "3 #t");
         Assert.Equal([("a", 3L, "2 #t"), ("b", 1L, "3 #t")], (await probe.NextAsync(2)).Select(e => (e.PersistenceId, e.SequenceNr, (string)e.Event)));
 
-        await WriteAtOnceAsync(a, ["4 #t", "5", "6 #t"]);
+        await WriteAtomicallyAsync(a, ["4 #t", "5", "6 #t"]);
         Assert.Equal(["4 #t", "6 #t"], (await probe.NextAsync(2)).Select(e => e.Event));
         probe.Cancel();
     }
@@ -104,7 +104,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task Live_query_resumes_from_an_offset()
     {
-        var writer = await WrittenAsync("a", "1 #t", "2 #t", "3 #t");
+        var writer = await CreateWriterAsync("a", "1 #t", "2 #t", "3 #t");
         var first = Probe(Live.EventsByTag("t", Offset.NoOffset()));
         var offset = (await first.NextAsync(2))[1].Offset;
         first.Cancel();
@@ -119,7 +119,7 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task Live_query_loses_no_events_with_a_slow_consumer()
     {
-        var writer = await WrittenAsync("s", "0 #t");
+        var writer = await CreateWriterAsync("s", "0 #t");
         var probe = Probe(Live.EventsByTag("t", Offset.NoOffset()));
         Assert.Equal("0 #t", (await probe.NextAsync()).Event);
         await WriteAsync(writer, [.. Enumerable.Range(1, 300).Select(i => $"{i} #t")]);
@@ -130,10 +130,10 @@ public abstract class EventsByTagContract : ReadJournalContract
     [Fact]
     public async Task An_offset_from_the_end_returns_the_last_events()
     {
-        Assert.SkipUnless(ReadsFromEnd, "This journal does not count from the end.");
-        var writer = await WrittenAsync("f", [.. Enumerable.Range(1, 10).Select(i => $"{i} #t")]);
-        Assert.Equal(["8 #t", "9 #t", "10 #t"], (await AllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(3)))).Select(e => e.Event));
-        Assert.Equal(10, (await AllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(100)))).Count);
+        Assert.SkipUnless(SupportsOffsetFromEnd, "This journal does not count from the end.");
+        var writer = await CreateWriterAsync("f", [.. Enumerable.Range(1, 10).Select(i => $"{i} #t")]);
+        Assert.Equal(["8 #t", "9 #t", "10 #t"], (await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(3)))).Select(e => e.Event));
+        Assert.Equal(10, (await ReadAllAsync(Current.CurrentEventsByTag("t", Offset.FromEnd(100)))).Count);
 
         var live = Probe(Live.EventsByTag("t", Offset.FromEnd(1)));
         Assert.Equal("10 #t", (await live.NextAsync()).Event);

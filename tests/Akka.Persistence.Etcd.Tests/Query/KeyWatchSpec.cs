@@ -20,7 +20,7 @@ public sealed class KeyWatchSpec(SharedEtcd etcd)
 
         var news = await watch.NextAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(WatchNews.Kind.Opened, news.What);
-        Assert.Equal(1, breaking.Broken);
+        Assert.Equal(WatchNotification.Kind.Opened, news.Type);
+        Assert.Equal(1, breaking.BrokenRequestCount);
     }
 }

@@ -13,15 +13,15 @@ public sealed class LiveFaultsSpec
     public async Task Streams_resume_after_a_compaction_while_they_were_disconnected()
     {
         await using var cluster = await EtcdCluster.StartAsync();
-        await using var reading = new Reading([cluster.Members[0].Endpoint]);
-        await using var writing = new Reading(cluster.Endpoints.Skip(1));
-        var writer = writing.Writer("a");
+        await using var reading = new QueryNode([cluster.Members[0].Endpoint]);
+        await using var writing = new QueryNode(cluster.Endpoints.Skip(1));
+        var writer = writing.CreateWriter("a");
         await WriteAsync(writer, "1 #t", "2");
-        var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
+        var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
         await cluster.Members[0].KillAsync();
         await WriteAsync(writer, "3 #t", "4", "5 #t");
-        await WriteAsync(writing.Writer("b"), "6 #t");
+        await WriteAsync(writing.CreateWriter("b"), "6 #t");
         await CompactAsync(cluster.Members[1]);
         await cluster.RestartAsync(cluster.Members[0]);
         await WriteAsync(writer, "7 #t");
@@ -33,14 +33,14 @@ public sealed class LiveFaultsSpec
     public async Task Streams_resume_after_all_members_are_killed_and_restarted()
     {
         await using var cluster = await EtcdCluster.StartAsync();
-        await using var reading = new Reading(cluster.Endpoints);
-        var writer = reading.Writer("a");
+        await using var reading = new QueryNode(cluster.Endpoints);
+        var writer = reading.CreateWriter("a");
         await WriteAsync(writer, "1 #t", "2");
-        var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
+        var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
         foreach (var member in cluster.Members) await member.KillAsync();
         await cluster.StartAllAsync();
-        await WriteAsync(reading.Writer("c"), "3 #t");
+        await WriteAsync(reading.CreateWriter("c"), "3 #t");
 
         await ExpectAsync(streams, ["3 #t"], [], ["c"]);
     }
@@ -49,10 +49,10 @@ public sealed class LiveFaultsSpec
     public async Task Streams_fail_over_when_their_member_is_frozen()
     {
         await using var cluster = await EtcdCluster.StartAsync(new EtcdOptions { Arguments = ["--grpc-keepalive-min-time=500ms"] });
-        await using var reading = new Reading(cluster.Endpoints, "keep-alive-interval = 1s, keep-alive-timeout = 1s, attempt-timeout = 1s");
-        var writer = reading.Writer("a");
+        await using var reading = new QueryNode(cluster.Endpoints, "keep-alive-interval = 1s, keep-alive-timeout = 1s, attempt-timeout = 1s");
+        var writer = reading.CreateWriter("a");
         await WriteAsync(writer, "1 #t", "2");
-        var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
+        var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
         var used = cluster.Members.Single(m => m.Endpoint == reading.Etcd.Connection.Current.ToString());
         used.Freeze();
@@ -78,11 +78,11 @@ public sealed class LiveFaultsSpec
             await probe.Auth.AuthEnableAsync(new AuthEnableRequest());
         }
 
-        await using var reading = new Reading([cluster.Endpoints[0]], "username = root, password = secret");
-        await using var writing = new Reading(cluster.Endpoints.Skip(1), "username = root, password = secret");
-        var writer = writing.Writer("a");
+        await using var reading = new QueryNode([cluster.Endpoints[0]], "username = root, password = secret");
+        await using var writing = new QueryNode(cluster.Endpoints.Skip(1), "username = root, password = secret");
+        var writer = writing.CreateWriter("a");
         await WriteAsync(writer, "1 #t", "2");
-        var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
+        var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t", "2"], ["a"]);
 
         // A member keeps its tokens only in memory, so a restart invalidates them.
         await cluster.Members[0].KillAsync();
@@ -96,8 +96,8 @@ public sealed class LiveFaultsSpec
     public async Task A_slow_consumer_loses_no_events_under_constant_compaction()
     {
         await using var server = await EtcdServer.StartAsync();
-        await using var reading = new Reading([server.Endpoint]);
-        var writer = reading.Writer("a");
+        await using var reading = new QueryNode([server.Endpoint]);
+        var writer = reading.CreateWriter("a");
         await WriteAsync(writer, "0 #t");
         var byTag = reading.Probe(reading.Journal.EventsByTag("t", Offset.NoOffset()));
         Assert.Equal("0 #t", (await byTag.NextAsync()).Event);
@@ -117,14 +117,14 @@ public sealed class LiveFaultsSpec
     public async Task Streams_emit_each_event_of_a_multi_transaction_write()
     {
         await using var server = await EtcdServer.StartAsync();
-        await using var reading = new Reading([server.Endpoint]);
-        var writer = reading.Writer("a");
+        await using var reading = new QueryNode([server.Endpoint]);
+        var writer = reading.CreateWriter("a");
         await WriteAsync(writer, "1 #t");
-        var streams = await StreamsAsync(reading, ["1 #t"], ["1 #t"], ["a"]);
+        var streams = await StartStreamsAsync(reading, ["1 #t"], ["1 #t"], ["a"]);
         var padding = new string('x', 10_000);
         string[] texts = [.. Enumerable.Range(2, 300).Select(n => n % 3 == 0 ? $"{n} #t {padding}" : $"{n} {padding}")];
 
-        await writer.Ask<long>(new EventWriter.WriteAtOnce([.. texts]), Patience);
+        await writer.Ask<long>(new EventWriter.WriteAtomically([.. texts]), Patience);
         await WriteAsync(writer, "302 #t");
 
         var byTag = await streams.ByTag.NextAsync(101);
@@ -134,24 +134,24 @@ public sealed class LiveFaultsSpec
 
         var rest = reading.Probe(reading.Journal.CurrentEventsByTag("t", byTag[50].Offset));
         Assert.Equal(byTag.Skip(51).Select(e => e.SequenceNr), (await rest.NextAsync(50)).Select(e => e.SequenceNr));
-        await rest.EndAsync();
+        await rest.ExpectCompletionAsync();
 
         await writer.Ask<long>(new EventWriter.Delete(150), Patience);
         var left = reading.Probe(reading.Journal.CurrentEventsByTag("t", Offset.NoOffset()));
         Assert.Equal(byTag.Where(e => e.SequenceNr > 150).Select(e => (e.Offset, e.SequenceNr)), (await left.NextAsync(51)).Select(e => (e.Offset, e.SequenceNr)));
-        await left.EndAsync();
+        await left.ExpectCompletionAsync();
     }
 
-    private static async Task<Streams> StreamsAsync(Reading reading, string[] tagged, string[] all, string[] ids)
+    private static async Task<Streams> StartStreamsAsync(QueryNode reading, string[] tagged, string[] all, string[] ids)
     {
         var streams = new Streams(
             reading.Probe(reading.Journal.EventsByTag("t", Offset.NoOffset())),
             reading.Probe(reading.Journal.EventsByPersistenceId("a", 0, long.MaxValue)),
             reading.Probe(reading.Journal.PersistenceIds()));
         await ExpectAsync(streams, tagged, all, ids);
-        streams.ByTag.Ask();
-        streams.ById.Ask();
-        streams.Ids.Ask();
+        streams.ByTag.RequestNext();
+        streams.ById.RequestNext();
+        streams.Ids.RequestNext();
         return streams;
     }
 

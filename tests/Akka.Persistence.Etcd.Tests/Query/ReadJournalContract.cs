@@ -55,7 +55,7 @@ public abstract class ReadJournalContract : IAsyncLifetime
         where TQuery : IReadJournal => Assert.IsAssignableFrom<TQuery>(journal);
 
     /// <summary>Creates a writer and persists the texts one at a time.</summary>
-    protected async Task<IActorRef> WrittenAsync(string id, params string[] texts)
+    protected async Task<IActorRef> CreateWriterAsync(string id, params string[] texts)
     {
         var writer = System.ActorOf(Props.Create(() => new EventWriter(id)));
         if (texts.Length > 0) await WriteAsync(writer, texts);
@@ -65,16 +65,16 @@ public abstract class ReadJournalContract : IAsyncLifetime
     private protected static Task<long> WriteAsync(IActorRef writer, params string[] texts) =>
         writer.Ask<long>(new EventWriter.Write([.. texts]), Patience);
 
-    private protected static Task<long> WriteAtOnceAsync(IActorRef writer, IEnumerable<string> texts) =>
-        writer.Ask<long>(new EventWriter.WriteAtOnce([.. texts]), Patience);
+    private protected static Task<long> WriteAtomicallyAsync(IActorRef writer, IEnumerable<string> texts) =>
+        writer.Ask<long>(new EventWriter.WriteAtomically([.. texts]), Patience);
 
     private protected static Task<long> DeleteAsync(IActorRef writer, long toSequenceNr) =>
         writer.Ask<long>(new EventWriter.Delete(toSequenceNr), Patience);
 
-    protected async Task<ImmutableList<T>> AllAsync<T>(Source<T, NotUsed> source) =>
+    protected async Task<ImmutableList<T>> ReadAllAsync<T>(Source<T, NotUsed> source) =>
         (await source.RunWith(Sink.Seq<T>(), Materializer).WaitAsync(Patience, TimeProvider.System)).ToImmutableList();
 
-    private protected ReadProbe<T> Probe<T>(Source<T, NotUsed> source) => ReadProbe.Of(source, Materializer);
+    private protected ReadProbe<T> Probe<T>(Source<T, NotUsed> source) => ReadProbe.Create(source, Materializer);
 
-    protected static string[] Numbered(string id, int count) => [.. Enumerable.Range(1, count).Select(i => $"{id}-{i}")];
+    protected static string[] NumberedEvents(string id, int count) => [.. Enumerable.Range(1, count).Select(i => $"{id}-{i}")];
 }

@@ -6,7 +6,7 @@ namespace Akka.Persistence.Etcd.Tests.Query;
 /// <summary>Reads a stream one element at a time, without requesting ahead.</summary>
 internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
 {
-    private Task<Akka.Util.Option<T>>? asked;
+    private Task<Akka.Util.Option<T>>? pendingPull;
 
     public async Task<T> NextAsync()
     {
@@ -21,32 +21,32 @@ internal sealed class ReadProbe<T>(ISinkQueue<T> queue, UniqueKillSwitch kill)
         return read;
     }
 
-    public async Task EndAsync()
+    public async Task ExpectCompletionAsync()
     {
         var next = await PullAsync();
         if (next.HasValue) Assert.Fail($"The stream was to end, but there is {next.Value}.");
     }
 
     /// <summary>Requests the next element without waiting for it, which ensures that the stream is running.</summary>
-    public void Ask() => asked ??= queue.PullAsync();
+    public void RequestNext() => pendingPull ??= queue.PullAsync();
 
     /// <summary>True if the requested element has not arrived yet.</summary>
-    public bool IsWaiting => asked is { IsCompleted: false };
+    public bool IsWaiting => pendingPull is { IsCompleted: false };
 
     public void Cancel() => kill.Shutdown();
 
     private async Task<Akka.Util.Option<T>> PullAsync()
     {
-        Ask();
-        var next = await asked!.WaitAsync(Patience, TimeProvider.System);
-        asked = null;
+        RequestNext();
+        var next = await pendingPull!.WaitAsync(Patience, TimeProvider.System);
+        pendingPull = null;
         return next;
     }
 }
 
 internal static class ReadProbe
 {
-    public static ReadProbe<T> Of<T>(Source<T, NotUsed> source, IMaterializer materializer)
+    public static ReadProbe<T> Create<T>(Source<T, NotUsed> source, IMaterializer materializer)
     {
         var (kill, queue) = source
             .ViaMaterialized(KillSwitches.Single<T>(), Keep.Right)

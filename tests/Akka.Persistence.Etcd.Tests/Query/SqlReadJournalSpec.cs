@@ -11,12 +11,12 @@ internal sealed class SqlJournal : IDisposable
 {
     public const string Id = "akka.persistence.journal.sql";
 
-    private readonly string folder = Directory.CreateTempSubdirectory("sql-journal-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("sql-journal-").FullName;
 
     public Config Config => ConfigurationFactory.ParseString(
         $$"""
-        akka.persistence.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{folder}}/journal.db", auto-initialize = on }
-        akka.persistence.query.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{folder}}/journal.db", refresh-interval = 100ms, journal-sequence-retrieval.query-delay = 50ms }
+        akka.persistence.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", auto-initialize = on }
+        akka.persistence.query.journal.sql { provider-name = "SQLite.MS", connection-string = "Data Source={{directory}}/journal.db", refresh-interval = 100ms, journal-sequence-retrieval.query-delay = 50ms }
         """).WithFallback(SqlPersistence.DefaultConfiguration);
 
     public static IReadJournal Open(ActorSystem system)
@@ -39,7 +39,7 @@ internal sealed class SqlJournal : IDisposable
         Microsoft.Data.Sqlite.SqliteConnection.ClearAllPools();
         try
         {
-            Directory.Delete(folder, recursive: true);
+            Directory.Delete(directory, recursive: true);
         }
         catch (IOException)
         {

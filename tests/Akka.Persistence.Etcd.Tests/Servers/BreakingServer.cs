@@ -6,12 +6,12 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 /// <summary>Implements just enough HTTP/2 to accept one byte of each connection's first request and then close the connection.</summary>
 internal sealed class BreakingServer : IDisposable
 {
-    private const int Preface = 24;
-    private const int FrameHeader = 9;
+    private const int PrefaceLength = 24;
+    private const int FrameHeaderLength = 9;
     private const byte DataFrame = 0;
 
     // A frame of type SETTINGS (4) that sets INITIAL_WINDOW_SIZE (4) to 1.
-    private static readonly byte[] RoomForOneByte = [0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 1];
+    private static readonly byte[] OneByteWindowSettings = [0, 0, 6, 4, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 1];
 
     private readonly TcpListener listener = new(IPAddress.Loopback, 0);
     private int broken;
@@ -24,7 +24,7 @@ internal sealed class BreakingServer : IDisposable
 
     public string Endpoint => $"http://{listener.LocalEndpoint}";
 
-    public int Broken => Volatile.Read(ref broken);
+    public int BrokenRequestCount => Volatile.Read(ref broken);
 
     public void Dispose() => listener.Dispose();
 
@@ -44,9 +44,9 @@ internal sealed class BreakingServer : IDisposable
     {
         using var _ = client;
         var stream = client.GetStream();
-        await stream.WriteAsync(RoomForOneByte);
-        await stream.ReadExactlyAsync(new byte[Preface]);
-        var header = new byte[FrameHeader];
+        await stream.WriteAsync(OneByteWindowSettings);
+        await stream.ReadExactlyAsync(new byte[PrefaceLength]);
+        var header = new byte[FrameHeaderLength];
         do
         {
             await stream.ReadExactlyAsync(header);

@@ -29,35 +29,35 @@ internal sealed class EtcdCluster : IAsyncDisposable
     public async Task StartAllAsync()
     {
         foreach (var member in members) member.Launch(peers);
-        foreach (var member in members) await member.ReadyAsync();
+        foreach (var member in members) await member.UntilReadyAsync();
     }
 
     /// <summary>Restarts a killed member.</summary>
     public Task RestartAsync(EtcdServer member)
     {
         member.Launch(peers);
-        return member.ReadyAsync();
+        return member.UntilReadyAsync();
     }
 
     /// <summary>Returns the current leader. Waits out any election, which a busy machine can trigger.</summary>
-    public async Task<EtcdServer> LeaderAsync()
+    public async Task<EtcdServer> GetLeaderAsync()
     {
-        using var patience = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var timeout = new CancellationTokenSource(Patience, TimeProvider.System);
         while (true)
         {
             foreach (var member in members)
             {
                 using var probe = new Probe(member.Endpoint);
-                var status = await probe.Maintenance.StatusAsync(new Etcdserverpb.StatusRequest(), cancellationToken: patience.Token);
+                var status = await probe.Maintenance.StatusAsync(new Etcdserverpb.StatusRequest(), cancellationToken: timeout.Token);
                 if (status.Leader == status.Header.MemberId) return member;
             }
         }
     }
 
     /// <summary>Stopping one of these members does not interrupt the cluster.</summary>
-    public async Task<IReadOnlyList<EtcdServer>> FollowersAsync()
+    public async Task<IReadOnlyList<EtcdServer>> GetNonLeadersAsync()
     {
-        var leader = await LeaderAsync();
+        var leader = await GetLeaderAsync();
         return [.. members.Where(m => m != leader)];
     }
 

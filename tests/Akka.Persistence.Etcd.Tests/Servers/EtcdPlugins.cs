@@ -7,7 +7,7 @@ namespace Akka.Persistence.Etcd.Tests.Servers;
 internal static class EtcdPlugins
 {
     /// <summary>Long test kit timeouts, because an actor system can start slowly when tests run in parallel.</summary>
-    public static Config Patient { get; } = ConfigurationFactory.ParseString("akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }");
+    public static Config LongTimeouts { get; } = ConfigurationFactory.ParseString("akka.test { startup-timeout = 60s, single-expect-default = 60s, default-timeout = 60s }");
 
     /// <param name="more">Additional root-level settings.</param>
     public static Config Config(IEnumerable<string> endpoints, string prefix = "akka/", string more = "") => ConfigurationFactory.ParseString($$"""

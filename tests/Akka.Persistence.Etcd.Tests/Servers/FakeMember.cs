@@ -20,7 +20,7 @@ internal sealed record FakeCall(string Method, string Token, byte[] Request);
 /// <summary>A scripted etcd member on loopback. It simulates etcd releases and states that are not available in tests.</summary>
 internal sealed class FakeMember : IAsyncDisposable
 {
-    private const int FrameHeader = 5;
+    private const int FrameHeaderLength = 5;
 
     private readonly WebApplication server;
 
@@ -52,7 +52,7 @@ internal sealed class FakeMember : IAsyncDisposable
         using var request = new MemoryStream();
         await context.Request.Body.CopyToAsync(request);
         context.Response.ContentType = "application/grpc";
-        switch (answer(new FakeCall(method, context.Request.Headers.Authorization.ToString(), request.ToArray()[FrameHeader..])))
+        switch (answer(new FakeCall(method, context.Request.Headers.Authorization.ToString(), request.ToArray()[FrameHeaderLength..])))
         {
             case IMessage message:
                 await WriteAsync(context.Response, message.ToByteArray());
@@ -70,7 +70,7 @@ internal sealed class FakeMember : IAsyncDisposable
 
     private static async Task WriteAsync(HttpResponse response, byte[] message)
     {
-        var header = new byte[FrameHeader];
+        var header = new byte[FrameHeaderLength];
         BinaryPrimitives.WriteInt32BigEndian(header.AsSpan(1), message.Length);
         await response.Body.WriteAsync(header);
         await response.Body.WriteAsync(message);

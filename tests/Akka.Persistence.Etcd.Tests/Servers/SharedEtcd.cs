@@ -18,10 +18,10 @@ public sealed class SharedEtcd : IAsyncLifetime
     public string NewPrefix() => $"test{Interlocked.Increment(ref prefixes)}/";
 
     /// <summary>Configures the journal and snapshot store on this server, under the prefix.</summary>
-    public Config Plugins(string prefix, string more = "") => EtcdPlugins.Config([Endpoint], prefix, more);
+    public Config CreatePluginConfig(string prefix, string more = "") => EtcdPlugins.Config([Endpoint], prefix, more);
 
     /// <summary>Configures the plugins under a new prefix, with the library's defaults.</summary>
-    public Config Fresh(string more = "") => Plugins(NewPrefix(), more).WithFallback(EtcdPersistence.DefaultConfiguration);
+    public Config CreateIsolatedConfig(string more = "") => CreatePluginConfig(NewPrefix(), more).WithFallback(EtcdPersistence.DefaultConfiguration);
 
     public async ValueTask InitializeAsync() => server = await EtcdServer.StartAsync();
 

@@ -16,7 +16,7 @@ namespace Dcron.Actors.Tests.Access;
 public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "tokens", output)
 {
     private static readonly TokenCommand Adopt = new TokenCommand.Adopt("t1", "hash");
-    private static readonly TokenCommand Revoke = new TokenCommand.Revoke(Caller.Anybody, "t1");
+    private static readonly TokenCommand Revoke = new TokenCommand.Revoke(Caller.Anonymous, "t1");
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
@@ -26,18 +26,18 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     [Fact]
     public async Task Publishes_only_durable_changes_and_names_nodes_that_do_not_confirm()
     {
-        var keeper = Start(term: 1);
-        await ConfirmedAsync(keeper, Adopt);
-        Store.Of(Sys).Hold();
-        keeper.Tell(Revoke, TestActor);
-        await Store.Of(Sys).HeldAsync();
+        var actor = Start(term: 1);
+        await SendAndConfirmAsync(actor, Adopt);
+        Store.For(Sys).Hold();
+        actor.Tell(Revoke, TestActor);
+        await Store.For(Sys).WaitForHeldWriteAsync();
         Assert.False(Api.HasMessages);
-        Store.Of(Sys).LetGo();
+        Store.For(Sys).ReleaseWrites();
 
-        await FollowAsync(keeper, (await Api.ExpectMsgAsync<TokensUpdate>()).Version - 1);
-        await FollowAsync(keeper, long.MaxValue);
-        await ListedAsync(keeper);
-        clock.Advance(TokenActor.ConfirmWithin);
+        await PollAsApiNodeAsync(actor, (await Api.ExpectMsgAsync<TokensUpdate>()).Version - 1);
+        await PollAsApiNodeAsync(actor, long.MaxValue);
+        await WaitForMailboxAsync(actor);
+        clock.Advance(TokenActor.ConfirmationTimeout);
 
         Assert.Equal(["web-1"], (await ExpectMsgAsync<TokenAnswer>()).Unreached);
     }
@@ -45,13 +45,13 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     [Fact]
     public async Task Rejects_commands_from_a_revoked_token()
     {
-        var keeper = Start(term: 1);
-        var asked = new OnBehalf((await ConfirmedAsync(keeper, Adopt)).Caller, new JobCommand.Resume(JobId.Of("backup")));
-        keeper.Tell(asked, TestActor);
+        var actor = Start(term: 1);
+        var asked = new OnBehalf((await SendAndConfirmAsync(actor, Adopt)).Caller, new JobCommand.Resume(JobId.Of("backup")));
+        actor.Tell(asked, TestActor);
         Assert.Equal(asked.Caller, (await Scheduler.ExpectMsgAsync<JobCommand.Resume>()).Caller);
-        await ConfirmedAsync(keeper, Revoke);
+        await SendAndConfirmAsync(actor, Revoke);
 
-        keeper.Tell(asked, TestActor);
+        actor.Tell(asked, TestActor);
 
         Assert.Contains("was revoked", (await ExpectMsgAsync<JobReply.Refused>()).Reason);
     }
@@ -59,22 +59,22 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     [Fact]
     public async Task Later_terms_recover_revocations_and_hourly_usage_and_supersede_old_updates()
     {
-        var (keeper, first) = (Start(term: 1), clock.GetUtcNow());
-        await ConfirmedAsync(keeper, Adopt);
-        await FollowAsync(keeper, 0, "t1");
-        await ListedAsync(keeper);
+        var (actor, first) = (Start(term: 1), clock.GetUtcNow());
+        await SendAndConfirmAsync(actor, Adopt);
+        await PollAsApiNodeAsync(actor, 0, "t1");
+        await WaitForMailboxAsync(actor);
         clock.Advance(TimeSpan.FromMinutes(59));
-        var old = await FollowAsync(keeper, 0, "t1");
-        Assert.Equal(clock.GetUtcNow(), (await ConfirmedAsync(keeper, Revoke)).LastUsedAt);
+        var old = await PollAsApiNodeAsync(actor, 0, "t1");
+        Assert.Equal(clock.GetUtcNow(), (await SendAndConfirmAsync(actor, Revoke)).LastUsedAt);
 
-        await ListedAsync(Start(term: 2));
+        await WaitForMailboxAsync(Start(term: 2));
         var copy = new TokenCopy(clock);
-        copy.Take(await FollowAsync(Start(term: 3), 0));
+        copy.TryApply(await PollAsApiNodeAsync(Start(term: 3), 0));
 
-        Assert.False(copy.Take(old));
-        Assert.Equal((first, clock.GetUtcNow()), (copy.Book.Find("t1")!.LastUsedAt, copy.Book.Find("t1")!.RevokedAt));
-        clock.Advance(TokenCopy.GoodFor);
-        Assert.True(copy.Take(old));
+        Assert.False(copy.TryApply(old));
+        Assert.Equal((first, clock.GetUtcNow()), (copy.Tokens.Find("t1")!.LastUsedAt, copy.Tokens.Find("t1")!.RevokedAt));
+        clock.Advance(TokenCopy.MaxAge);
+        Assert.True(copy.TryApply(old));
     }
 
     private IActorRef Start(long term)
@@ -84,21 +84,21 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
         return Sys.ActorOf(Props.Create(() => new TokenActor(term, scheduler, nodes, clock)));
     }
 
-    private async Task<AccessToken> ConfirmedAsync(IActorRef keeper, TokenCommand command)
+    private async Task<AccessToken> SendAndConfirmAsync(IActorRef actor, TokenCommand command)
     {
-        keeper.Tell(command, TestActor);
-        await FollowAsync(keeper, (await Api.ExpectMsgAsync<TokensUpdate>()).Version);
+        actor.Tell(command, TestActor);
+        await PollAsApiNodeAsync(actor, (await Api.ExpectMsgAsync<TokensUpdate>()).Version);
         var answer = await ExpectMsgAsync<TokenAnswer>();
         Assert.Empty(answer.Unreached);
         return answer.Tokens[0];
     }
 
-    private async Task<TokensUpdate> FollowAsync(IActorRef keeper, long version, params string[] used)
+    private async Task<TokensUpdate> PollAsApiNodeAsync(IActorRef actor, long version, params string[] used)
     {
-        keeper.Tell(new FollowTokens(version, [.. used]), Api);
+        actor.Tell(new FollowTokens(version, [.. used]), Api);
         return await Api.ExpectMsgAsync<TokensUpdate>();
     }
 
     // The reply proves that the actor has processed all earlier messages.
-    private static Task<TokenAnswer> ListedAsync(IActorRef keeper) => keeper.Ask<TokenAnswer>(new TokenCommand.List(Caller.Anybody), TimeSpan.FromSeconds(60));
+    private static Task<TokenAnswer> WaitForMailboxAsync(IActorRef actor) => actor.Ask<TokenAnswer>(new TokenCommand.List(Caller.Anonymous), TimeSpan.FromSeconds(60));
 }

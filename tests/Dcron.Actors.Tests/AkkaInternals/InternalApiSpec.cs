@@ -28,7 +28,7 @@ public sealed class InternalApiSpec(ITestOutputHelper output) : TestKit(StrictNo
     {
         await Sys.ActorOf(SimpleEchoActor.Props(), "echo").Ask<string>("started?", Until.Patience, TestContext.Current.CancellationToken);
 
-        var tree = ActorTree.Of(Sys);
+        var tree = ActorTree.FromSystem(Sys);
 
         var echo = Assert.Single(tree.Children);
         Assert.Equal(("user", "echo", typeof(SimpleEchoActor), 0), (tree.Name, echo.Name, echo.Type, echo.PendingMessages));

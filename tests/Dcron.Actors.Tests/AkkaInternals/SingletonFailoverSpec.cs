@@ -19,16 +19,16 @@ public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Se
     [Fact]
     public async Task Fails_over_while_an_unreachable_executor_blocks_removal_of_the_downed_node()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         var (first, cluster) = (Cluster.Get(oldest).SelfAddress, Cluster.Get(Sys));
         var settings = ClusterSingletonManagerSettings.Create(Sys).WithRole("scheduler");
         Sys.ActorOf(ClusterSingletonManager.Props(SimpleEchoActor.Props(), PoisonPill.Instance, settings), "scheduler");
         var proxy = Sys.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(Sys).WithRole("scheduler")), "proxy");
         Sys.ActorOf(Props.Create(() => new SingletonFailover("/user/scheduler", "/user/proxy"))).Tell(new MembershipMode(true));
-        foreach (var system in new[] { oldest, Sys, executor }) await Cluster.Get(system).JoinAsync(first, patience.Token);
+        foreach (var system in new[] { oldest, Sys, executor }) await Cluster.Get(system).JoinAsync(first, timeout.Token);
         await AwaitAssertAsync(() => Assert.Equal(3, cluster.State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
         // The singleton manager tracks members through a child, which it creates once its own node is up.
-        await AwaitAssertAsync(() => Sys.ActorSelection("/user/scheduler/*").ResolveOne(TimeSpan.FromSeconds(1), patience.Token), Patience);
+        await AwaitAssertAsync(() => Sys.ActorSelection("/user/scheduler/*").ResolveOne(TimeSpan.FromSeconds(1), timeout.Token), Patience);
         await Task.WhenAll(oldest.Terminate(), executor.Terminate());
 
         cluster.Down(first);

@@ -10,17 +10,17 @@ namespace Dcron.Actors.Tests.Audit;
 /// <summary>An API node's audit log, written through two scheduler nodes. The first one's store is down.</summary>
 public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
 {
-    private static readonly AuditEntry Asked = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.pause", "job/backup");
+    private static readonly AuditEntry PauseRequest = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.pause", "job/backup");
 
     private readonly FakeTimeProvider clock = new();
-    private readonly Store store = new();
+    private readonly FakeAuditStore store = new();
     private readonly AuditLog audit;
 
     public AuditLogSpec()
     {
-        audit = new AuditLog(new AuditLink(new[] { Start(new Store { IsDown = true }), Start(store) }.AsReadOnly, Patience), "a", clock, Sys.Log);
+        audit = new AuditLog(new AuditLink(new[] { Start(new FakeAuditStore { IsDown = true }), Start(store) }.AsReadOnly, Patience), "a", clock, Sys.Log);
 
-        ICanTell Start(Store own) => Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
+        ICanTell Start(FakeAuditStore own) => Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -30,7 +30,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     {
         await RecordAsync(() => Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome));
 
-        Assert.Equal(Asked.Done() with { Id = store.All[0].Id, At = clock.GetUtcNow(), Node = "a" }, Assert.Single(store.All));
+        Assert.Equal(PauseRequest.AsDone() with { Id = store.All[0].Id, At = clock.GetUtcNow(), Node = "a" }, Assert.Single(store.All));
         await Runs.Until(() => store.TrimmedBefore == clock.GetUtcNow().AddDays(-366), "what is older than a year is removed");
     }
 
@@ -51,7 +51,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
         Assert.Equal(AuditOutcome.Unknown, store.All[0].Outcome);
 
         store.IsDown = false;
-        clock.Advance(AuditLog.RepeatEvery);
+        clock.Advance(AuditLog.RetryInterval);
 
         await Runs.Until(() => store.All is [{ Outcome: AuditOutcome.Done }], "the outcome is there");
     }
@@ -74,12 +74,12 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     public async Task Aggregates_a_flood_of_anonymous_denials_but_keeps_authenticated_callers()
     {
         for (var i = 0; i < 1000; i++)
-            audit.Note(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").Ended(AuditOutcome.Denied, ""));
-        audit.Note(Asked.Ended(AuditOutcome.Denied, "no right"));
+            audit.RecordEvent(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").WithOutcome(AuditOutcome.Denied, ""));
+        audit.RecordEvent(PauseRequest.WithOutcome(AuditOutcome.Denied, "no right"));
         await audit.CloseAsync(Patience);
 
-        Assert.Equal([1, 960, .. Enumerable.Repeat(2, AuditTally.MostOfOne)], store.All.Select(entry => entry.Count));
-        Assert.Equal((Asked.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));
+        Assert.Equal([1, 960, .. Enumerable.Repeat(2, AuditTally.MaxEntriesPerCaller)], store.All.Select(entry => entry.Count));
+        Assert.Equal((PauseRequest.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));
     }
 
     [Fact]
@@ -87,7 +87,7 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
     {
         var start = clock.GetUtcNow();
         for (var second = 0; second < 3; second++, clock.Advance(TimeSpan.FromSeconds(1)))
-            await Task.WhenAll(Enumerable.Range(0, 300).Select(i => RecordAsync(() => { }, Asked with { Action = i % 3 == 0 ? "job.run" : "jobs.x" })));
+            await Task.WhenAll(Enumerable.Range(0, 300).Select(i => RecordAsync(() => { }, PauseRequest with { Action = i % 3 == 0 ? "job.run" : "jobs.x" })));
         var query = new AuditQuery { Who = "id1", Action = "job", From = start.AddSeconds(1), To = start.AddSeconds(2) };
 
         var first = await audit.ListAsync(query, null, 70, Cancel);
@@ -97,26 +97,26 @@ public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
         Assert.Equal(store.All.Where(entry => entry.At == query.From && entry.Action == "job.run"), first.Items.Concat(rest.Items));
     }
 
-    private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) => audit.RecordAsync(asked ?? Asked, () =>
+    private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) => audit.RecordAsync(asked ?? PauseRequest, () =>
     {
         change();
         return Task.FromResult(true);
-    }, (entry, _) => entry.Done(), Cancel);
+    }, (entry, _) => entry.AsDone(), Cancel);
 
-    private sealed class Store : IAuditStore
+    private sealed class FakeAuditStore : IAuditStore
     {
-        private readonly System.Collections.Concurrent.ConcurrentDictionary<string, AuditEntry> kept = [];
+        private readonly System.Collections.Concurrent.ConcurrentDictionary<string, AuditEntry> entriesById = [];
 
         public bool IsDown { get; set; }
 
         public DateTimeOffset TrimmedBefore { get; private set; }
 
-        public List<AuditEntry> All => [.. kept.Values.OrderByDescending(entry => entry.Id, StringComparer.Ordinal)];
+        public List<AuditEntry> All => [.. entriesById.Values.OrderByDescending(entry => entry.Id, StringComparer.Ordinal)];
 
         public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
         {
             if (IsDown) throw new IOException("the disk is full");
-            foreach (var entry in entries) kept[entry.Id] = entry;
+            foreach (var entry in entries) entriesById[entry.Id] = entry;
             return Task.CompletedTask;
         }
 

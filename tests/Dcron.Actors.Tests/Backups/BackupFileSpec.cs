@@ -10,22 +10,22 @@ namespace Dcron.Actors.Tests.Backups;
 public sealed class BackupFileSpec
 {
     private static readonly BackupPage Page = (BackupPage)Samples.All.Single(sample => sample.Name == "bkp").Value;
-    private static readonly BackupFile Whole = BackupFile.Of(DateTimeOffset.UnixEpoch, new BackupContents().With(Page), [BackupFile.Compress(Page)]);
+    private static readonly BackupFile ValidBackup = BackupFile.Create(DateTimeOffset.UnixEpoch, new BackupContents().AddPage(Page), [BackupFile.Compress(Page)]);
 
     [Fact]
     public void Round_trips_after_an_editor_adds_a_BOM_and_CRLF()
     {
-        var edited = "\uFEFF" + JsonNode.Parse(Bytes(Whole))!.ToString().ReplaceLineEndings("\r\n") + "\r\n";
+        var edited = "\uFEFF" + JsonNode.Parse(Serialize(ValidBackup))!.ToString().ReplaceLineEndings("\r\n") + "\r\n";
 
-        Assert.Equal(Shape.Of(Page), Shape.Of(BackupFile.Read(Encoding.UTF8.GetBytes(edited)).ReadPages().Single()));
+        Assert.Equal(Shape.Describe(Page), Shape.Describe(BackupFile.Read(Encoding.UTF8.GetBytes(edited)).ReadPages().Single()));
     }
 
     [Fact]
     public void Detects_truncation_at_any_length()
     {
-        var bytes = Bytes(Whole);
+        var bytes = Serialize(ValidBackup);
 
-        for (var length = 14; length < bytes.Length; length++) Assert.Contains($"truncated after {length} bytes", Refusal(bytes[..length]));
+        for (var length = 14; length < bytes.Length; length++) Assert.Contains($"truncated after {length} bytes", GetReadError(bytes[..length]));
     }
 
     [Fact]
@@ -33,12 +33,12 @@ public sealed class BackupFileSpec
     {
         for (var fromEnd = 10; fromEnd < 500; fromEnd += 7)
         {
-            var bytes = Bytes(Whole);
+            var bytes = Serialize(ValidBackup);
             bytes[^fromEnd] ^= 1;
-            Assert.Contains("is damaged", Refusal(bytes));
+            Assert.Contains("is damaged", GetReadError(bytes));
         }
 
-        Assert.Contains("checksum", Refusal(Bytes(Whole with { Pages = [] })));
+        Assert.Contains("checksum", GetReadError(Serialize(ValidBackup with { Pages = [] })));
     }
 
     [Theory]
@@ -47,9 +47,9 @@ public sealed class BackupFileSpec
     [InlineData("""{"dcronBackup": 2, "release": "0.0.1", "other": 1}""", "newer Dcron")]
     [InlineData("""{"dcronBackup": 1, "release": "99.0.0"}""", "newer Dcron (99.0.0)")]
     [InlineData("""{"dcronBackup": 1, "release": null}""", "is damaged")]
-    public void Explains_why_an_empty_foreign_newer_or_damaged_file_is_rejected(string text, string cause) => Assert.Contains(cause, Refusal(Encoding.UTF8.GetBytes(text)));
+    public void Explains_why_an_empty_foreign_newer_or_damaged_file_is_rejected(string text, string cause) => Assert.Contains(cause, GetReadError(Encoding.UTF8.GetBytes(text)));
 
-    private static byte[] Bytes(BackupFile file) => JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.Json);
+    private static byte[] Serialize(BackupFile file) => JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.Json);
 
-    private static string Refusal(byte[] bytes) => Assert.Throws<InvalidDataException>(() => BackupFile.Read(bytes)).Message;
+    private static string GetReadError(byte[] bytes) => Assert.Throws<InvalidDataException>(() => BackupFile.Read(bytes)).Message;
 }

@@ -19,15 +19,15 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     {
         var actor = Start(term: 1);
         await RecordAsync(actor, "a");
-        Store.Of(Sys).Hold();
+        Store.For(Sys).Hold();
 
         var answer = RecordAsync(actor, "b");
-        await Store.Of(Sys).HeldAsync();
+        await Store.For(Sys).WaitForHeldWriteAsync();
         Assert.False(answer.IsCompleted);
-        Store.Of(Sys).LetGo();
+        Store.For(Sys).ReleaseWrites();
 
         await answer;
-        Assert.Equal("b", (await LatestAsync(actor)).Header.Id);
+        Assert.Equal("b", (await GetLatestChangeAsync(actor)).Header.Id);
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
         await RecordAsync(first, "a", bytes);
         await first.GracefulStop(Patience);
 
-        var latest = await LatestAsync(Start(nextTerm));
+        var latest = await GetLatestChangeAsync(Start(nextTerm));
 
         Assert.Equal(("a", 1, hasGap), (latest.Header.Id, latest.PendingItems, latest.PrecedesGap));
     }
@@ -59,17 +59,17 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
         await RecordAsync(actor, "before");
 
         actor.Tell(member);
-        Assert.Equal(hasGap, (await LatestAsync(actor)).PrecedesGap);
+        Assert.Equal(hasGap, (await GetLatestChangeAsync(actor)).PrecedesGap);
         await RecordAsync(actor, "during");
-        Assert.Equal(hasGap, (await LatestAsync(actor)).PrecedesGap);
+        Assert.Equal(hasGap, (await GetLatestChangeAsync(actor)).PrecedesGap);
 
         actor.Tell(member with { IsRemoved = true });
         await RecordAsync(actor, "after");
-        Assert.False((await LatestAsync(actor)).PrecedesGap);
+        Assert.False((await GetLatestChangeAsync(actor)).PrecedesGap);
     }
 
-    private static async Task<ChangeSummary> LatestAsync(IActorRef actor) =>
-        (await actor.Ask<ChangeAnswer>(new FindChange(Caller.Anybody, FindChange.Latest), Patience)).Changes.Single();
+    private static async Task<ChangeSummary> GetLatestChangeAsync(IActorRef actor) =>
+        (await actor.Ask<ChangeAnswer>(new FindChange(Caller.Anonymous, FindChange.Latest), Patience)).Changes.Single();
 
     private IActorRef Start(long term)
     {
@@ -80,7 +80,7 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     private Task<ChangeAnswer> RecordAsync(IActorRef actor, string id, int bytes = 10)
     {
         var step = new RecordedStep(StepTarget.Job, "backup", StepAction.Deleted, new string('x', bytes));
-        var update = new ChangeUpdate(new ChangeHeader(id, Caller.Anybody, "", clock.GetUtcNow())) { Steps = [step] };
+        var update = new ChangeUpdate(new ChangeHeader(id, Caller.Anonymous, "", clock.GetUtcNow())) { Steps = [step] };
         return actor.Ask<ChangeAnswer>(new RecordChanges([update], HasGap: false), Patience);
     }
 }

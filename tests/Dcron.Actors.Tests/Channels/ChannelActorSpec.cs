@@ -21,26 +21,26 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
         Key.Seal(new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")), ChannelField.NoValues.Add("url", "hush"));
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-channels-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-channels-").FullName;
     private StoreFormat format = StoreFormat.V2;
 
-    private TestProbe Own => field ??= CreateTestProbe("own");
+    private TestProbe OwnNode => field ??= CreateTestProbe("own");
 
-    private TestProbe Other => field ??= CreateTestProbe("other");
+    private TestProbe OtherNode => field ??= CreateTestProbe("other");
 
     [Fact]
     public async Task Replies_after_storing_the_change_and_names_unconfirmed_nodes()
     {
         var actor = Start(term: 1);
-        await Own.ExpectMsgAsync<ChannelsUpdate>();
+        await OwnNode.ExpectMsgAsync<ChannelsUpdate>();
 
         actor.Tell(new ChannelCommand.Put(Ops, [Key]), TestActor);
-        var update = await Own.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
-        Assert.Equal((StoreFormat.V3, 1), (format, Store.Of(Sys).Entries("channels").OfType<ChannelEntry>().Count()));
+        var update = await OwnNode.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
+        Assert.Equal((StoreFormat.V3, 1), (format, Store.For(Sys).Entries("channels").OfType<ChannelEntry>().Count()));
         actor.Tell(new ChannelsConfirmed(update.Recipient, update.Version, update.Keys));
-        await BackupAsync(actor);
+        await WaitForMailboxAsync(actor);
         Assert.False(HasMessages);
-        clock.Advance(ChannelActor.ConfirmWithin);
+        clock.Advance(ChannelActor.ConfirmationTimeout);
 
         Assert.Equal(["other"], (await ExpectMsgAsync<ChannelAnswer>()).Unreached);
     }
@@ -49,14 +49,14 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     public async Task A_new_scheduler_without_the_key_gets_it_from_another_node()
     {
         Start(term: 1).Tell(new ChannelCommand.Put(Ops, [Key]));
-        await Other.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
+        await OtherNode.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
 
         var next = Start(term: 2);
-        var update = await Other.FishForMessageAsync<ChannelsUpdate>(one => one.Term == 2);
+        var update = await OtherNode.FishForMessageAsync<ChannelsUpdate>(one => one.Term == 2);
         Assert.Empty(update.Keys);
         next.Tell(new ChannelsConfirmed(update.Recipient, update.Version, [Key]));
 
-        var passed = await Own.FishForMessageAsync<ChannelsUpdate>(one => one is { Term: 2, Keys.IsEmpty: false });
+        var passed = await OwnNode.FishForMessageAsync<ChannelsUpdate>(one => one is { Term: 2, Keys.IsEmpty: false });
         Assert.Equal("hush", ChannelKey.Open(passed.Channels[0], passed.Keys)!["url"]);
     }
 
@@ -68,21 +68,21 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
         actor.Tell(new ChannelCommand.Put(Ops, [Key]), TestActor);
 
         Assert.Contains("held back by other", (await ExpectMsgAsync<ChannelAnswer>()).Refusal);
-        Assert.Equal("TermEntered", Assert.Single(Store.Of(Sys).Entries("channels")).GetType().Name);
-        Assert.Empty(Store.Of(Sys).Snapshots("channels"));
-        Assert.Equal((StoreFormat.V2, true, false), (format, Own.HasMessages, Other.HasMessages));
+        Assert.Equal("TermEntered", Assert.Single(Store.For(Sys).Entries("channels")).GetType().Name);
+        Assert.Empty(Store.For(Sys).Snapshots("channels"));
+        Assert.Equal((StoreFormat.V2, true, false), (format, OwnNode.HasMessages, OtherNode.HasMessages));
     }
 
     [Fact]
     public async Task Alerts_buffer_messages_until_the_channels_of_their_term_arrive()
     {
-        var (copy, seen) = (Copy(), TestActor);
-        copy.Take(new ChannelsUpdate(0, Term: 1, 1, [], []));
+        var (copy, seen) = (CreateChannelCopy(), TestActor);
+        copy.Apply(new ChannelsUpdate(0, Term: 1, 1, [], []));
         var gate = Sys.ActorOf(Props.Create(() => new ChannelGate(2, ForwardActor.Props(seen), copy)));
 
         gate.Tell("early");
         Assert.Null((await Sys.ActorSelection(gate.Path / "loaded").Ask<ActorIdentity>(new Identify(null), Until.Patience)).Subject);
-        copy.Take(new ChannelsUpdate(0, Term: 2, 2, [Ops], []));
+        copy.Apply(new ChannelsUpdate(0, Term: 2, 2, [Ops], []));
         gate.Tell("late");
 
         await ExpectMsgAsync("early");
@@ -92,35 +92,35 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     [Fact]
     public void A_restarted_node_loads_channels_and_keys_without_a_scheduler()
     {
-        Copy().Take(new ChannelsUpdate(0, 1, 1, [Ops], [Key]));
+        CreateChannelCopy().Apply(new ChannelsUpdate(0, 1, 1, [Ops], [Key]));
 
-        var (channels, keys) = Copy().Current.Value;
+        var (channels, keys) = CreateChannelCopy().Current.Value;
 
         Assert.Equal("hush", ChannelKey.Open(Assert.Single(channels), keys)!["url"]);
         if (!OperatingSystem.IsWindows())
-            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder, "keys", $"{Key.Id}.key")));
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(directory, "keys", $"{Key.Id}.key")));
     }
 
     [Fact]
     public void A_damaged_cache_or_key_file_does_not_stop_the_node()
     {
-        File.WriteAllText(Path.Combine(folder, "channels.cache"), "damaged");
-        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "keys")).FullName, "a.key"), "short");
+        File.WriteAllText(Path.Combine(directory, "channels.cache"), "damaged");
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(directory, "keys")).FullName, "a.key"), "short");
 
-        Assert.Equal(Key, Assert.Single(Copy().Take(new ChannelsUpdate(0, 1, 1, [Ops], [Key])).Keys));
+        Assert.Equal(Key, Assert.Single(CreateChannelCopy().Apply(new ChannelsUpdate(0, 1, 1, [Ops], [Key])).Keys));
     }
 
     [Fact]
     public void Accepts_an_earlier_terms_update_only_after_the_later_term_goes_silent()
     {
-        var (copy, earlier) = (Copy(), new ChannelsUpdate(0, Term: 1, 3, [], []));
-        copy.Take(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));
+        var (copy, earlier) = (CreateChannelCopy(), new ChannelsUpdate(0, Term: 1, 3, [], []));
+        copy.Apply(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));
 
-        Assert.Equal(5, copy.Take(earlier).Version);
+        Assert.Equal(5, copy.Apply(earlier).Version);
         clock.Advance(TimeSpan.FromSeconds(30));
 
-        Assert.Equal(3, copy.Take(earlier).Version);
-        Assert.Empty(Copy().Current.Value.Channels);
+        Assert.Equal(3, copy.Apply(earlier).Version);
+        Assert.Empty(CreateChannelCopy().Current.Value.Channels);
     }
 
     Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
@@ -130,17 +130,17 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     protected override void AfterAll()
     {
         base.AfterAll();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
     // The reply proves that the actor has processed all earlier messages.
-    private static Task<BackupPage> BackupAsync(IActorRef actor) => actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
+    private static Task<BackupPage> WaitForMailboxAsync(IActorRef actor) => actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
 
-    private ChannelCopy Copy() => new(new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance), clock);
+    private ChannelCopy CreateChannelCopy() => new(new ChannelFiles(directory, () => Path.Combine(directory, "keys"), NullLogger.Instance), clock);
 
     private IActorRef Start(long term, bool otherIsCurrent = true)
     {
-        IReadOnlyList<ChannelNode> all = [new(1, "own", true, true, Own.Ref), new(2, "other", true, otherIsCurrent, Other.Ref)];
+        IReadOnlyList<ChannelNode> all = [new(1, "own", true, true, OwnNode.Ref), new(2, "other", true, otherIsCurrent, OtherNode.Ref)];
         var roles = new HashSet<string> { "scheduler", "name:other", otherIsCurrent ? "setting:formats-3=on" : "setting:formats-2=on" };
         var formats = new FormatGate(this, () => [roles], NullLogger.Instance, clock);
         Func<IReadOnlyList<ChannelNode>> nodes = () => all;

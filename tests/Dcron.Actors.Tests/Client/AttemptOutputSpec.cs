@@ -18,9 +18,9 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
     private readonly FakeTimeProvider clock = new(Noon);
     private readonly TestProbe service;
-    private AttemptView? known;
+    private AttemptView? storedAttempt;
 
-    public AttemptOutputSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
+    public AttemptOutputSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
 
     [Fact]
     public async Task Requests_the_next_part_only_after_the_previous_one_is_consumed()
@@ -62,7 +62,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     [Fact]
     public async Task Reads_a_finished_attempts_output_from_the_history()
     {
-        known = View(AttemptState.Ended, Outcome.Succeeded, "hello");
+        storedAttempt = View(AttemptState.Ended, Outcome.Succeeded, "hello");
         await using var parts = Read(follow: true, offset: 2);
 
         var first = parts.MoveNextAsync();
@@ -77,7 +77,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     [Fact]
     public async Task Waits_for_the_attempt_to_start()
     {
-        known = View(AttemptState.Armed, null, null);
+        storedAttempt = View(AttemptState.Armed, null, null);
         await using var parts = Read(follow: true);
 
         var first = parts.MoveNextAsync().AsTask();
@@ -109,7 +109,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
     public IReadOnlyList<ICanTell> Directories() => [];
 
-    public IReadOnlyList<ICanTell> Confirmers() => [];
+    public IReadOnlyList<ICanTell> LeaseConfirmers() => [];
 
     public IReadOnlyList<ICanTell> Histories() => [];
 
@@ -117,13 +117,13 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
     public ICanTell? Executor(string node) => null;
 
-    public ICanTell? OutputDesk(string node) => node == "n1" ? service.Ref : null;
+    public ICanTell? OutputReader(string node) => node == "n1" ? service.Ref : null;
 
     private IAsyncEnumerator<OutputPart> Read(bool follow, long offset = 0) =>
         new AttemptOutput(this, FindAsync, clock).ReadAsync(Attempt, offset, follow, CancellationToken.None).GetAsyncEnumerator();
 
     private Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel) =>
-        Task.FromResult(known is null ? null : new ExecutionView(id, Trigger.Schedule, 1, [known]));
+        Task.FromResult(storedAttempt is null ? null : new ExecutionView(id, Trigger.Schedule, 1, [storedAttempt]));
 
     private static AttemptView View(AttemptState state, Outcome? outcome, string? output) =>
         new(Attempt, state, Noon, null, outcome is { } end ? new AttemptResult(end, null, "", null, Noon) : null) { Output = output };

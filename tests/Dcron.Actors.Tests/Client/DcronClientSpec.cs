@@ -30,20 +30,20 @@ public sealed class DcronClientSpec : TestKit
     private readonly TestProbe directory;
     private readonly TestProbe history1;
     private readonly TestProbe history2;
-    private readonly TestProbe elsewhere;
+    private readonly TestProbe remoteDirectory;
 
-    public DcronClientSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "client", output) =>
-        (scheduler, directory, history1, history2, elsewhere) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
+    public DcronClientSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "client", output) =>
+        (scheduler, directory, history1, history2, remoteDirectory) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
 
     [Fact]
     public async Task Sends_an_older_scheduler_nothing_that_needs_format_3()
     {
         var peers = new Peers([], []) { Roles = [new HashSet<string>(StringComparer.Ordinal) { "scheduler", "name:old" }] };
         var client = new DcronClient(scheduler.Ref, directory.Ref, peers, TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
-        var job = View().Definition;
+        var job = CreateJobView().Definition;
         var window = new CalendarWindow(ScheduleParser.Parse("H(0-7) * * * *", null, Name), TimeSpan.FromMinutes(1));
         var calendar = new CalendarDefinition { Name = CalendarId.Of("freeze"), Windows = [window] };
-        Answer(scheduler, new JobReply.Accepted(JobChange.Created, 1, []));
+        SetAutoReply(scheduler, new JobReply.Accepted(JobChange.Created, 1, []));
 
         var ofJob = await client.SendAsync(new JobCommand.Put(job with { Cooldown = TimeSpan.FromMinutes(5) }), CancellationToken.None);
         var ofCalendar = await client.SendAsync(new CalendarCommand.Put(calendar), CancellationToken.None);
@@ -56,7 +56,7 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Sends_a_command_to_the_scheduler_and_returns_its_reply()
     {
-        var sending = Client().SendAsync(new JobCommand.Resume(Name), CancellationToken.None);
+        var sending = CreateClient().SendAsync(new JobCommand.Resume(Name), CancellationToken.None);
 
         await scheduler.ExpectMsgAsync<JobCommand.Resume>();
         scheduler.Reply(new JobReply.NotFound(Name));
@@ -68,7 +68,7 @@ public sealed class DcronClientSpec : TestKit
     public async Task Reports_a_scheduler_timeout_as_safe_to_retry()
     {
         var error = await Assert.ThrowsAsync<SchedulerUnavailableException>(
-            () => Client(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None));
+            () => CreateClient(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None));
 
         Assert.Contains("No scheduler responded within", error.Message);
         Assert.Contains("safe to retry", error.Message);
@@ -77,9 +77,9 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Returns_the_last_job_name_as_the_next_page_cursor()
     {
-        var listing = Client().ListJobsAsync(null, 1, CancellationToken.None);
+        var listing = CreateClient().ListJobsAsync(null, 1, CancellationToken.None);
         await scheduler.ExpectMsgAsync(new ListJobs(null, 1));
-        scheduler.Reply(new JobsListed([View()], More: true));
+        scheduler.Reply(new JobsListed([CreateJobView()], More: true));
 
         Assert.Equal("a", (await listing).Next);
     }
@@ -87,10 +87,10 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Falls_back_to_the_next_history_when_one_does_not_respond()
     {
-        Answer(scheduler, new JobFound(null));
-        Answer(history2, new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon)], null)));
+        SetAutoReply(scheduler, new JobFound(null));
+        SetAutoReply(history2, new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon)], null)));
 
-        var listed = await Client(TimeSpan.FromSeconds(4)).ListExecutionsAsync(Name, null, 10, CancellationToken.None);
+        var listed = await CreateClient(TimeSpan.FromSeconds(4)).ListExecutionsAsync(Name, null, 10, CancellationToken.None);
 
         await history1.ExpectMsgAsync<ListExecutions>();
         Assert.Equal(Noon, Assert.Single(listed.Items).Id.Due);
@@ -99,10 +99,10 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Reports_the_cause_when_every_history_fails()
     {
-        Answer(elsewhere, NoNodes);
-        var finding = Client().AccountAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
+        SetAutoReply(remoteDirectory, NoNodes);
+        var finding = CreateClient().ListDueTimeOutcomesAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
-        scheduler.Reply(new JobFound(View()));
+        scheduler.Reply(new JobFound(CreateJobView()));
         foreach (var history in new[] { history1, history2 })
         {
             await history.ExpectMsgAsync<ReadRange>();
@@ -116,12 +116,12 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Lists_open_executions_before_finished_ones_without_duplicates()
     {
-        var listing = Client().ListExecutionsAsync(Name, null, 10, CancellationToken.None);
+        var listing = CreateClient().ListExecutionsAsync(Name, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<ListExecutions>();
         // In a multi-node execution, some attempts have finished while others still run.
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon.AddMinutes(1)), Recorded(Noon)], null)));
+        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddMinutes(1)), SucceededExecution(Noon)], null)));
         await scheduler.ExpectMsgAsync<FindJob>();
-        scheduler.Reply(new JobFound(View() with { Open = [Open(Noon.AddMinutes(1))] }));
+        scheduler.Reply(new JobFound(CreateJobView() with { Open = [OpenExecution(Noon.AddMinutes(1))] }));
 
         Assert.Equal([(Noon.AddMinutes(1), false), (Noon, true)], (await listing).Items.Select(e => (e.Id.Due, e.Outcome is not null)));
     }
@@ -129,7 +129,7 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
     {
-        var (reading, health) = (Client().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None), new HistoryHealth(null, null, 0, 0));
+        var (reading, health) = (CreateClient().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None), new HistoryHealth(null, null, 0, 0));
         await history1.ExpectMsgAsync<AskHistoryHealth>();
         history1.Reply(health);
         await history2.ExpectMsgAsync<AskHistoryHealth>();
@@ -146,11 +146,11 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Finds_and_counts_executions_across_jobs_without_the_scheduler()
     {
-        var finding = Client().FindExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);
+        var finding = CreateClient().FindExecutionsAsync(ExecutionQuery.All, "a cursor", 10, CancellationToken.None);
         Assert.Equal(new SearchExecutions(ExecutionQuery.All, "a cursor", 10), await history1.ExpectMsgAsync<SearchExecutions>());
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon.AddHours(-1))], "next")));
+        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-1))], "next")));
 
-        var counting = Client().ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
+        var counting = CreateClient().ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null, CancellationToken.None);
         await history1.ExpectMsgAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), null));
         var chart = new ChartBuilder(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1)).Build();
         history1.Reply(new ChartRead(chart));
@@ -163,11 +163,11 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Asks_the_scheduler_whether_a_recently_recorded_execution_has_finished()
     {
-        var finding = Client().FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
+        var finding = CreateClient().FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon)], null)));
+        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon)], null)));
         await scheduler.ExpectMsgAsync<AskOpen>();
-        scheduler.Reply(new OpenFound(Open(Noon)));
+        scheduler.Reply(new OpenFound(OpenExecution(Noon)));
 
         Assert.Null(Assert.Single((await finding).Items).Outcome);
     }
@@ -176,13 +176,13 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Asks_the_scheduler_when_an_attempt_record_may_be_missing()
     {
-        var recorded = Recorded(Noon.AddHours(-1));
-        var finding = ClientThatKnows(Open(recorded.Id.Due)).FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
+        var recorded = SucceededExecution(Noon.AddHours(-1));
+        var finding = CreateClientWithOpenExecutions(OpenExecution(recorded.Id.Due)).FindExecutionsAsync(ExecutionQuery.All, null, 10, CancellationToken.None);
         await history1.ExpectMsgAsync<SearchExecutions>();
         history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([recorded], null)));
         await scheduler.ExpectMsgAsync<AskOpen>();
         var failed = new AttemptResult(Outcome.Failed, 1, "", Noon, Noon);
-        scheduler.Reply(new OpenFound(null) { Closed = Open(recorded.Id.Due) with { Attempts = [new AttemptView(new AttemptId(recorded.Id, "n2", 1), AttemptState.Ended, Noon, Noon, failed)] } });
+        scheduler.Reply(new OpenFound(null) { Closed = OpenExecution(recorded.Id.Due) with { Attempts = [new AttemptView(new AttemptId(recorded.Id, "n2", 1), AttemptState.Ended, Noon, Noon, failed)] } });
 
         Assert.Equal(Outcome.Failed, Assert.Single((await finding).Items).Outcome);
     }
@@ -190,8 +190,8 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Excludes_unfinished_executions_from_chart_counts()
     {
-        var (open, waits) = (Open(Noon), Open(Noon.AddMinutes(1)));
-        var client = ClientThatKnows(open, Open(Noon.AddHours(1)), waits with { Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }] });
+        var (open, waits) = (OpenExecution(Noon), OpenExecution(Noon.AddMinutes(1)));
+        var client = CreateClientWithOpenExecutions(open, OpenExecution(Noon.AddHours(1)), waits with { Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }] });
         foreach (var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Of("b"), []) })
         {
             var counting = client.ChartAsync(Noon, Noon.AddHours(1), TimeSpan.FromMinutes(1), job, CancellationToken.None);
@@ -205,13 +205,13 @@ public sealed class DcronClientSpec : TestKit
     public async Task Refills_a_filtered_page_after_dropping_an_unfinished_execution()
     {
         var wanted = ExecutionQuery.All with { Outcomes = [Outcome.Succeeded] };
-        var finding = Client().FindExecutionsAsync(wanted, null, 2, CancellationToken.None);
+        var finding = CreateClient().FindExecutionsAsync(wanted, null, 2, CancellationToken.None);
         await history1.ExpectMsgAsync(new SearchExecutions(wanted, null, 2));
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon), Recorded(Noon.AddHours(-1))], "next")));
+        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon), SucceededExecution(Noon.AddHours(-1))], "next")));
         await scheduler.ExpectMsgAsync<AskOpen>();
-        scheduler.Reply(new OpenFound(Open(Noon)));
+        scheduler.Reply(new OpenFound(OpenExecution(Noon)));
         await history1.ExpectMsgAsync(new SearchExecutions(wanted, "next", 1));
-        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([Recorded(Noon.AddHours(-2))], "last")));
+        history1.Reply(new ExecutionsListed(new Page<RecordedExecution>([SucceededExecution(Noon.AddHours(-2))], "last")));
 
         var page = await finding;
 
@@ -225,10 +225,10 @@ public sealed class DcronClientSpec : TestKit
     {
         var due = TimeProvider.System.GetUtcNow();
         due = due.AddTicks(-(due.Ticks % TimeSpan.TicksPerSecond));
-        var attempt = Recorded(due).Attempts[0];
-        var ended = Open(due) with { Attempts = [new AttemptView(attempt.Id, AttemptState.Ended, due, due, attempt.Result)] };
-        var finding = ClientOn(TimeProvider.System).FindExecutionAsync(ended.Id, CancellationToken.None);
-        foreach (var recorded in new[] { null, Recorded(due) })
+        var attempt = SucceededExecution(due).Attempts[0];
+        var ended = OpenExecution(due) with { Attempts = [new AttemptView(attempt.Id, AttemptState.Ended, due, due, attempt.Result)] };
+        var finding = CreateClientWithClock(TimeProvider.System).FindExecutionAsync(ended.Id, CancellationToken.None);
+        foreach (var recorded in new[] { null, SucceededExecution(due) })
         {
             await history1.ExpectMsgAsync<FindExecution>();
             history1.Reply(new ExecutionFound(recorded));
@@ -245,7 +245,7 @@ public sealed class DcronClientSpec : TestKit
     public async Task Does_not_wait_for_the_record_of_an_old_execution()
     {
         var id = ExecutionId.Scheduled(Name, Noon.AddDays(-1));
-        var finding = Client().FindExecutionAsync(id, CancellationToken.None);
+        var finding = CreateClient().FindExecutionAsync(id, CancellationToken.None);
         await history1.ExpectMsgAsync<FindExecution>();
         history1.Reply(new ExecutionFound(null));
         await scheduler.ExpectMsgAsync<AskOpen>();
@@ -257,9 +257,9 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Reports_an_oversized_range_without_trying_another_history()
     {
-        var finding = Client().PlanBackfillAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
+        var finding = CreateClient().PlanBackfillAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
-        scheduler.Reply(new JobFound(View()));
+        scheduler.Reply(new JobFound(CreateJobView()));
         await history1.ExpectMsgAsync<ReadRange>();
         history1.Reply(new HistoryFailed("ask for a shorter time") { TooMuch = true });
 
@@ -268,12 +268,12 @@ public sealed class DcronClientSpec : TestKit
 
     [Fact]
     public async Task Rejects_a_chart_with_too_many_steps_before_querying() =>
-        await Assert.ThrowsAsync<ArgumentException>(() => Client().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None));
+        await Assert.ThrowsAsync<ArgumentException>(() => CreateClient().ChartAsync(Noon, Noon.AddDays(1), TimeSpan.FromSeconds(1), null, CancellationToken.None));
 
     [Fact]
     public async Task Returns_no_due_time_account_for_an_unknown_job()
     {
-        var finding = Client().AccountAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
+        var finding = CreateClient().ListDueTimeOutcomesAsync(Name, Noon, Noon.AddHours(1), CancellationToken.None);
         await scheduler.ExpectMsgAsync<FindJob>();
         scheduler.Reply(new JobFound(null));
 
@@ -283,13 +283,13 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Why_combines_the_job_roster_nodes_history_and_queue()
     {
-        var open = Open(Noon);
-        Answer(elsewhere, new NodesShown([new NodeView("s1", "10.0.0.1:4053", ["scheduler"], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, "up", null, null, null, null)]));
-        var asking = Client().WhyAsync(Name, new WhyQuestion(null, Noon.AddMinutes(-1), Noon), CancellationToken.None);
+        var open = OpenExecution(Noon);
+        SetAutoReply(remoteDirectory, new NodesShown([new NodeView("s1", "10.0.0.1:4053", ["scheduler"], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, "up", null, null, null, null)]));
+        var asking = CreateClient().ExplainRunsAsync(Name, new WhyQuestion(null, Noon.AddMinutes(-1), Noon), CancellationToken.None);
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRoster);
         const string reason = "waiting for a slot under the concurrency limit pool=db";
         var waits = open with { Attempts = [open.Attempts[0] with { State = AttemptState.Unplaced, Reason = reason }] };
-        var found = new JobFound(View() with { Open = [waits] });
+        var found = new JobFound(CreateJobView() with { Open = [waits] });
         scheduler.Reply(found with { Roster = Roster.None.Add([new RosterChange(Noon, "n1", NodeStanding.Able, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty)]) });
         await history1.ExpectMsgAsync<ReadRange>();
         history1.Reply(new RangeRead(new RecordedRange([], [])));
@@ -304,56 +304,56 @@ public sealed class DcronClientSpec : TestKit
         var entry = Assert.Single(answer.Entries, e => e.Due == Noon);
         Assert.Equal("unplaced: waiting for a slot under the concurrency limit pool=db", entry.Reason);
         Assert.Equal(["n1"], entry.Candidates!.Names);
-        Assert.Equal([new NoCandidate("s1", "it does not have the executor role")], entry.Candidates.Others);
+        Assert.Equal([new RejectedCandidate("s1", "it does not have the executor role")], entry.Candidates.Others);
     }
 
     [Fact]
     public async Task Lists_nodes_from_a_scheduler_nodes_directory()
     {
-        Answer(elsewhere, NoNodes);
+        SetAutoReply(remoteDirectory, NoNodes);
 
-        Assert.Empty(await Client().ListNodesAsync(CancellationToken.None));
+        Assert.Empty(await CreateClient().ListNodesAsync(CancellationToken.None));
         Assert.False(directory.HasMessages);
     }
 
     [Fact]
     public async Task Lists_nodes_from_the_local_directory_when_no_scheduler_node_responds()
     {
-        Answer(directory, NoNodes);
+        SetAutoReply(directory, NoNodes);
 
-        Assert.Empty(await Client().ListNodesAsync(CancellationToken.None));
-        await elsewhere.ExpectMsgAsync<AskNodes>();
+        Assert.Empty(await CreateClient().ListNodesAsync(CancellationToken.None));
+        await remoteDirectory.ExpectMsgAsync<AskNodes>();
     }
 
     // Replies immediately on the sender's thread, because some of the client's timeouts are short.
-    private static void Answer(TestProbe probe, object answer) => probe.SetAutoPilot(new DelegateAutoPilot((asker, _) =>
+    private static void SetAutoReply(TestProbe probe, object answer) => probe.SetAutoPilot(new DelegateAutoPilot((asker, _) =>
     {
         asker.Tell(answer, probe.Ref);
         return AutoPilot.KeepRunning;
     }));
 
-    private DcronClient Client(TimeSpan? timeout = null) => ClientOn(new FakeTimeProvider(Noon), timeout);
+    private DcronClient CreateClient(TimeSpan? timeout = null) => CreateClientWithClock(new FakeTimeProvider(Noon), timeout);
 
-    private DcronClient ClientThatKnows(params ExecutionView[] open)
+    private DcronClient CreateClientWithOpenExecutions(params ExecutionView[] open)
     {
         var projection = new JobProjection(TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
-        projection.Show(JobReadModel.Of([], 1, complete: true, staleSince: null, open), long.MaxValue);
-        return new DcronClient(scheduler.Ref, directory.Ref, new Peers([elsewhere.Ref], [history1.Ref]), TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon), projection);
+        projection.Publish(JobReadModel.Create([], 1, complete: true, staleSince: null, open), long.MaxValue);
+        return new DcronClient(scheduler.Ref, directory.Ref, new Peers([remoteDirectory.Ref], [history1.Ref]), TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon), projection);
     }
 
-    private DcronClient ClientOn(TimeProvider clock, TimeSpan? timeout = null) =>
-        new(scheduler.Ref, directory.Ref, new Peers([elsewhere.Ref], [history1.Ref, history2.Ref]), timeout ?? TimeSpan.FromSeconds(60), clock);
+    private DcronClient CreateClientWithClock(TimeProvider clock, TimeSpan? timeout = null) =>
+        new(scheduler.Ref, directory.Ref, new Peers([remoteDirectory.Ref], [history1.Ref, history2.Ref]), timeout ?? TimeSpan.FromSeconds(60), clock);
 
-    private static JobView View() => new(
+    private static JobView CreateJobView() => new(
         new JobDefinition { Name = Name, Schedule = ScheduleParser.Parse("@every 1m", null, Name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [], [], []);
 
-    private static ExecutionView Open(DateTimeOffset due)
+    private static ExecutionView OpenExecution(DateTimeOffset due)
     {
         var id = ExecutionId.Scheduled(Name, due);
         return new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, due, due, null)]);
     }
 
-    private static RecordedExecution Recorded(DateTimeOffset due)
+    private static RecordedExecution SucceededExecution(DateTimeOffset due)
     {
         var id = ExecutionId.Scheduled(Name, due);
         return new RecordedExecution(id, [new AttemptRecord(
@@ -368,7 +368,7 @@ public sealed class DcronClientSpec : TestKit
 
         public IReadOnlyList<ICanTell> Directories() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> Confirmers() => DirectoryList;
+        public IReadOnlyList<ICanTell> LeaseConfirmers() => DirectoryList;
 
         public IReadOnlyList<ICanTell> Histories() => HistoryList;
 
@@ -376,6 +376,6 @@ public sealed class DcronClientSpec : TestKit
 
         public ICanTell? Executor(string node) => null;
 
-        public ICanTell? OutputDesk(string node) => null;
+        public ICanTell? OutputReader(string node) => null;
     }
 }

@@ -17,15 +17,15 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Client;
 
 /// <summary>The "why" explanation for a job whose attempts wait on a node with no free slots.</summary>
-public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "why", output)
+public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loggers = []", "why", output)
 {
-    private const string Full = "waiting for a free slot on n1, 200 of 200 in use";
+    private const string NoFreeSlotReason = "waiting for a free slot on n1, 200 of 200 in use";
 
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly JobId Name = JobId.Of("a");
 
     [Theory]
-    [InlineData(Full, Full)]
+    [InlineData(NoFreeSlotReason, NoFreeSlotReason)]
     [InlineData(null, "waiting for a free slot on n1, 200 of 200 in use, 3 queued")] // an executor of release 0.2.0
     public async Task Summarizes_a_backlogs_wait_reason_in_one_line(string? executorSays, string expected)
     {
@@ -35,10 +35,10 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
         {
             MaxRunning = 200,
         };
-        var cluster = Sys.ActorOf(Props.Create(() => new Answers(job, node, executorSays)));
+        var cluster = Sys.ActorOf(Props.Create(() => new FakeCluster(job, node, executorSays)));
         var client = new DcronClient(cluster, cluster, new Peers(cluster), TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon.AddSeconds(190)));
 
-        var answer = (await client.WhyAsync(Name, new WhyQuestion(null, null, null), CancellationToken.None))!;
+        var answer = (await client.ExplainRunsAsync(Name, new WhyQuestion(null, null, null), CancellationToken.None))!;
 
         Assert.Equal($"a.20261124T120100Z and 2 more have not started: {expected}.", answer.Now[0]);
         Assert.Equal(3, answer.Entries.Count(entry => entry.Reason == $"queued: {expected}"));
@@ -50,9 +50,9 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
         return new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Armed, id.Due, null, null)]);
     }
 
-    private sealed class Answers : ReceiveActor
+    private sealed class FakeCluster : ReceiveActor
     {
-        public Answers(JobView job, NodeView node, string? reason)
+        public FakeCluster(JobView job, NodeView node, string? reason)
         {
             Receive<FindJob>(_ => Sender.Tell(new JobFound(job)));
             Receive<AskNodes>(_ => Sender.Tell(new NodesShown([node])));
@@ -65,7 +65,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
     {
         public IReadOnlyList<ICanTell> Directories() => [Cluster];
 
-        public IReadOnlyList<ICanTell> Confirmers() => [Cluster];
+        public IReadOnlyList<ICanTell> LeaseConfirmers() => [Cluster];
 
         public IReadOnlyList<ICanTell> Histories() => [Cluster];
 
@@ -73,6 +73,6 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
 
         public ICanTell? Executor(string node) => Cluster;
 
-        public ICanTell? OutputDesk(string node) => null;
+        public ICanTell? OutputReader(string node) => null;
     }
 }

@@ -17,7 +17,7 @@ public sealed class CrontabScanSpec
         using var watcher = new GatedWatcher();
         using var system = ActorSystem.Create("scan", "akka.loglevel = off");
         var scanning = Task.Run(() => CrontabHosting.ScanAsync(() => watcher, crontabs, system, clock), TestContext.Current.CancellationToken);
-        await watcher.Began.Task;
+        await watcher.ScanStarted.Task;
 
         clock.Advance(TimeSpan.FromSeconds(29));
         Assert.Null(crontabs.ScanProblem);
@@ -38,13 +38,13 @@ public sealed class CrontabScanSpec
     /// <summary>Each scan blocks until the test decides whether it fails.</summary>
     private sealed class GatedWatcher : ICrontabWatcher
     {
-        public TaskCompletionSource Began { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource ScanStarted { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
         public BlockingCollection<bool> Failures { get; } = [];
 
         public WatchedCrontabs? Scan()
         {
-            Began.TrySetResult();
+            ScanStarted.TrySetResult();
             return Failures.Take() ? throw new InvalidOperationException("a defect") : null;
         }
 

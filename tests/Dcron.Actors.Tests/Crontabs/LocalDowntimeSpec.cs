@@ -17,49 +17,49 @@ public sealed class LocalDowntimeSpec : IDisposable
 
     private readonly CrontabWorld world = new();
 
-    private IEnumerable<string> Reasons => world.Events.OfType<JobEvent.DueTimesSkipped>().Select(skip => skip.Reason).Distinct();
+    private IEnumerable<string> SkipReasons => world.Events.OfType<JobEvent.DueTimesSkipped>().Select(skip => skip.Reason).Distinct();
 
     public void Dispose() => world.Dispose();
 
     [Fact]
     public void An_outdated_state_does_not_repeat_due_times()
     {
-        var a = world.Add("a", Tick);
+        var a = world.AddMachine("a", Tick);
         world.Run(10.25);
-        var outdated = a.Saved! with { Boot = LocalState.Outdated };
+        var outdated = a.SavedState! with { Boot = LocalState.Outdated };
         Assert.Single(Assert.Single(outdated.Jobs).Open);
         world.Run(15);
         a.Crash();
         world.Run(10);
-        a.Saved = outdated;
+        a.SavedState = outdated;
         a.Start();
         world.Run(10);
 
-        Assert.Equal([10, 20, 40], world.Seconds(Tick.IdOn("a")));
-        Assert.Equal(["node a has no record of this due time; it may have run"], Reasons);
+        Assert.Equal([10, 20, 40], world.GetStartedSeconds(Tick.IdOn("a")));
+        Assert.Equal(["node a has no record of this due time; it may have run"], SkipReasons);
     }
 
     [Fact]
     public void An_outdated_state_keeps_a_command_that_is_still_running()
     {
-        var a = world.Add("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
+        var a = world.AddMachine("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
         world.Run(15);
         a.Crash();
-        a.Saved = a.Saved! with { Boot = LocalState.Outdated };
+        a.SavedState = a.SavedState! with { Boot = LocalState.Outdated };
         a.Start();
         world.Run(20);
 
-        Assert.Equal(Assert.Single(world.Starts).Id.Execution, Assert.Single(world.Job(Tick.IdOn("a"))!.Open).Id);
+        Assert.Equal(Assert.Single(world.Starts).Id.Execution, Assert.Single(world.FindJob(Tick.IdOn("a"))!.Open).Id);
     }
 
     [Fact]
     public void A_reboot_line_waits_indefinitely_for_the_executor()
     {
-        var vpn = new Line("vpn", "@reboot").On("a");
+        var vpn = new Line("vpn", "@reboot").ToWatchedLine("a");
         var planner = new LocalPlanner(SimulatedScheduler.Settings, saved: null, "boot", world.Now, NoLogger.Instance);
-        planner.Decide([new WatchedCrontabs([vpn], []) { RebootLines = [vpn.Job.Name] }], world.Now);
+        planner.RunRound([new WatchedCrontabs([vpn], []) { RebootLines = [vpn.Job.Name] }], world.Now);
 
-        planner.Decide([], world.Now.AddYears(1));
+        planner.RunRound([], world.Now.AddYears(1));
 
         Assert.Equal(vpn.Job.Name, Assert.Single(planner.Unfinished).Job);
     }
@@ -67,9 +67,9 @@ public sealed class LocalDowntimeSpec : IDisposable
     [Fact]
     public void After_a_long_drain_only_the_last_minutes_due_times_run()
     {
-        var a = world.Add("a", Tick);
+        var a = world.AddMachine("a", Tick);
         world.Run(10.25);
-        var executor = Assert.Single(Assert.Single(a.Saved!.Jobs).Open).Attempts[0].On;
+        var executor = Assert.Single(Assert.Single(a.SavedState!.Jobs).Open).Attempts[0].On;
         world.Run(5);
         a.Tell(new NodeLeaving(executor));
         world.Run(80);
@@ -77,7 +77,7 @@ public sealed class LocalDowntimeSpec : IDisposable
         a.Start();
         world.Run(3);
 
-        Assert.Equal([10, 40, 50, 60, 70, 80, 90], world.Seconds(Tick.IdOn("a")));
-        Assert.Equal(["misfire: its node was stopping; the policy is skip"], Reasons);
+        Assert.Equal([10, 40, 50, 60, 70, 80, 90], world.GetStartedSeconds(Tick.IdOn("a")));
+        Assert.Equal(["misfire: its node was stopping; the policy is skip"], SkipReasons);
     }
 }

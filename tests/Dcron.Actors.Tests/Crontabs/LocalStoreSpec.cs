@@ -14,12 +14,12 @@ public sealed class LocalStoreSpec : IDisposable
     private static readonly DateTimeOffset Noon = new(2026, 3, 2, 12, 0, 0, TimeSpan.Zero);
     private static readonly LocalState State = new(Noon, "boot", [], [], []);
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-local-").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-local-").FullName;
     private readonly List<string> warnings = [];
 
-    private string Memory => Path.Combine(folder, "memory");
+    private string MemoryDirectory => Path.Combine(directory, "memory");
 
-    public void Dispose() => Directory.Delete(folder, recursive: true);
+    public void Dispose() => Directory.Delete(directory, recursive: true);
 
     [Fact]
     public void The_next_process_finds_the_state_and_the_unrecorded_results()
@@ -33,7 +33,7 @@ public sealed class LocalStoreSpec : IDisposable
 
         using var next = Open();
         Assert.Equal(Noon, next.State!.Cursor);
-        Assert.Equal([2, 3, 4], Numbers(next.Commit(null, [Result(4)], 0, readsHead: true).Head!));
+        Assert.Equal([2, 3, 4], AttemptNumbers(next.Commit(null, [Result(4)], 0, readsHead: true).Head!));
     }
 
     [Fact]
@@ -46,10 +46,10 @@ public sealed class LocalStoreSpec : IDisposable
         Assert.Equal((Noon.AddHours(1), "boot"), (next.State!.Cursor, next.State.Boot));
         Directory.Delete(next.StateFile + ".new");
         var repaired = next.Commit(next.State, [], 0, readsHead: true);
-        Assert.Equal([1], Numbers(repaired.Head!));
+        Assert.Equal([1], AttemptNumbers(repaired.Head!));
         Assert.Null(repaired.Problem);
-        Assert.Empty(Directory.GetFiles(Memory, "*", SearchOption.AllDirectories));
-        Assert.Equal([next.StateFile], Directory.GetFiles(folder, "state*"));
+        Assert.Empty(Directory.GetFiles(MemoryDirectory, "*", SearchOption.AllDirectories));
+        Assert.Equal([next.StateFile], Directory.GetFiles(directory, "state*"));
     }
 
     [Theory]
@@ -59,10 +59,10 @@ public sealed class LocalStoreSpec : IDisposable
     [UnsupportedOSPlatform("windows")]
     public void The_state_on_disk_is_outdated_without_the_memory_copy(string memory)
     {
-        if (memory == "unusable") File.WriteAllText(Memory, "");
+        if (memory == "unusable") File.WriteAllText(MemoryDirectory, "");
         SaveOnFailingDisk();
-        if (memory == "emptied") Directory.Delete(Memory, recursive: true);
-        if (memory == "open to others") File.SetUnixFileMode(Assert.Single(Directory.GetDirectories(Memory)), (UnixFileMode)0b111_111_111);
+        if (memory == "emptied") Directory.Delete(MemoryDirectory, recursive: true);
+        if (memory == "open to others") File.SetUnixFileMode(Assert.Single(Directory.GetDirectories(MemoryDirectory)), (UnixFileMode)0b111_111_111);
 
         using var next = Open();
 
@@ -73,40 +73,40 @@ public sealed class LocalStoreSpec : IDisposable
     public void Corrupt_files_are_logged_and_ignored()
     {
         using (var store = Open()) store.Commit(State, [Result(1)], 0, readsHead: false);
-        foreach (var file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories)) File.WriteAllBytes(file, [0xFF, 0xFF]);
+        foreach (var file in Directory.GetFiles(directory, "*", SearchOption.AllDirectories)) File.WriteAllBytes(file, [0xFF, 0xFF]);
 
         using var next = Open();
 
         Assert.Null(next.State);
-        Assert.Equal([2], Numbers(next.Commit(null, [Result(2)], 0, readsHead: true).Head!));
-        Assert.Equal(2, warnings.Count(warning => warning.StartsWith($"Cannot read {folder}", StringComparison.Ordinal)));
+        Assert.Equal([2], AttemptNumbers(next.Commit(null, [Result(2)], 0, readsHead: true).Head!));
+        Assert.Equal(2, warnings.Count(warning => warning.StartsWith($"Cannot read {directory}", StringComparison.Ordinal)));
     }
 
     [Fact]
     public void A_full_outbox_drops_the_oldest_output_before_any_result()
     {
-        var outbox = new LocalOutbox(folder, warnings.Add, bound: 20_000);
+        var outbox = new LocalOutbox(directory, warnings.Add, bound: 20_000);
         for (var i = 1; i <= 3; i++) outbox.Add(Result(i, outputBytes: 10_000));
         Assert.Equal([10_000, 10_000, 0], outbox.ReadHead().Results.Records.Select(record => record.OutputCut));
         Assert.Empty(warnings);
 
         for (var i = 4; i <= 6; i++) outbox.Add(Result(i));
 
-        Assert.Equal([3, 4, 5, 6], Numbers(outbox.ReadHead()));
-        Assert.Equal(4, Directory.GetFiles(folder).Length);
+        Assert.Equal([3, 4, 5, 6], AttemptNumbers(outbox.ReadHead()));
+        Assert.Equal(4, Directory.GetFiles(directory).Length);
         Assert.Single(warnings);
     }
 
     [Fact]
     public void A_backlog_is_read_in_parts_that_fit_a_message()
     {
-        var outbox = new LocalOutbox(folder, warnings.Add);
+        var outbox = new LocalOutbox(directory, warnings.Add);
         for (var i = 1; i <= 3; i++) outbox.Add(Result(i, outputBytes: 250_000));
 
         var first = outbox.ReadHead();
         outbox.RemoveThrough(first.Through);
 
-        Assert.Equal([1, 2], Numbers(first));
+        Assert.Equal([1, 2], AttemptNumbers(first));
         Assert.Equal((false, true), (first.IsAll, outbox.ReadHead().IsAll));
     }
 
@@ -116,17 +116,17 @@ public sealed class LocalStoreSpec : IDisposable
         using var store = Open();
         store.Commit(State, [], 0, readsHead: false);
         Directory.CreateDirectory(store.StateFile + ".new");
-        Directory.Delete(Path.Combine(folder, "outbox"));
+        Directory.Delete(Path.Combine(directory, "outbox"));
 
         var failed = store.Commit(State with { Cursor = Noon.AddHours(1) }, [Result(1)], 0, readsHead: true);
 
         Assert.StartsWith($"Cannot write {store.StateFile}. Lines still run", failed.Problem);
-        Assert.Equal([1], Numbers(failed.Head!));
+        Assert.Equal([1], AttemptNumbers(failed.Head!));
         // Release 0.3.0 would treat the stale file as current.
         Assert.False(File.Exists(store.StateFile));
     }
 
-    private static IEnumerable<int> Numbers(OutboxHead head) => head.Results.Records.Select(record => record.Id.Number);
+    private static IEnumerable<int> AttemptNumbers(OutboxHead head) => head.Results.Records.Select(record => record.Id.Number);
 
     private static LocalResults Result(int number, int outputBytes = 1)
     {
@@ -134,5 +134,5 @@ public sealed class LocalStoreSpec : IDisposable
         return new([], [], [new AttemptRecord(id, Trigger.Schedule, 1, result, new string('x', outputBytes), 0, HistoryPolicy.Default)]);
     }
 
-    private LocalStore Open() => new(folder, new FallbackFolder(folder) { Parent = Memory }, warnings.Add);
+    private LocalStore Open() => new(directory, new FallbackFolder(directory) { Parent = MemoryDirectory }, warnings.Add);
 }

@@ -25,26 +25,26 @@ public sealed class RenamedLinesSpec : IDisposable
     public void The_new_job_inherits_a_pause_and_can_be_resumed(bool wasOnce, bool isOnce, string node)
     {
         var (before, after) = Lines(wasOnce, isOnce);
-        var a = world.Add("a", before);
+        var a = world.AddMachine("a", before);
         world.Run(2);
         world.Ask(new JobCommand.Pause(before.IdOn("a"), "audit"));
         world.Run(2);
 
         if (node == "offline") a.SetOnline(false);
         if (node == "stopped") a.Crash();
-        if (node == "answer in flight") a.Write(before);
+        if (node == "answer in flight") a.WriteCrontab(before);
         world.Run(0.25);
-        a.Write(after);
+        a.WriteCrontab(after);
         a.Start();
         world.Run(12);
         a.SetOnline(true);
         world.Run(12);
 
         Assert.Empty(world.Starts);
-        Assert.Equal("audit", world.Job(after.IdOn("a"))!.Pause?.Reason);
+        Assert.Equal("audit", world.FindJob(after.IdOn("a"))!.Pause?.Reason);
         world.Ask(new JobCommand.Resume(after.IdOn("a")));
         world.Run(10);
-        Assert.Equal([30], world.Seconds(after.IdOn("a")));
+        Assert.Equal([30], world.GetStartedSeconds(after.IdOn("a")));
     }
 
     [Theory]
@@ -53,19 +53,19 @@ public sealed class RenamedLinesSpec : IDisposable
     public void The_new_job_does_not_inherit_a_drain_or_global_pause(bool isDrain)
     {
         var (before, after) = Lines(wasOnce: false, isOnce: false);
-        var a = world.Add("a", before);
+        var a = world.AddMachine("a", before);
         var paused = PauseRules.None.With(new PauseRule(null, "upgrade", "ada", world.Now, null));
         var drained = Drains.None.With(new Drain("a", "", "", world.Now));
         world.Run(2);
-        world.Scheduler.Tell(isDrain ? drained : new FollowPauses(paused, new Mailbox("pauses", _ => { })));
+        world.Scheduler.Tell(isDrain ? drained : new ApplyPauses(paused, new CallbackActorRef("pauses", _ => { })));
         world.Run(2);
-        a.Write(after);
+        a.WriteCrontab(after);
         world.Run(10);
 
-        world.Scheduler.Tell(isDrain ? Drains.None : new FollowPauses(new PauseRules(paused.Version + 1, []), new Mailbox("pauses", _ => { })));
+        world.Scheduler.Tell(isDrain ? Drains.None : new ApplyPauses(new PauseRules(paused.Version + 1, []), new CallbackActorRef("pauses", _ => { })));
         world.Run(10);
 
-        Assert.Equal([20], world.Seconds(after.IdOn("a")));
+        Assert.Equal([20], world.GetStartedSeconds(after.IdOn("a")));
     }
 
     [Theory]
@@ -76,14 +76,14 @@ public sealed class RenamedLinesSpec : IDisposable
     public void A_rename_repeats_no_due_time_when_the_nodes_clock_is_ahead(bool wasOnce, bool isOnce)
     {
         var (before, after) = Lines(wasOnce, isOnce);
-        var a = world.Add("a", before);
+        var a = world.AddMachine("a", before);
         a.ClockError = TimeSpan.FromSeconds(2);
         world.Run(8.25);
-        a.Write(after);
+        a.WriteCrontab(after);
         world.Run(15);
 
-        Assert.Equal([10], world.Seconds(before.IdOn("a")));
-        Assert.Equal([20], world.Seconds(after.IdOn("a")));
+        Assert.Equal([10], world.GetStartedSeconds(before.IdOn("a")));
+        Assert.Equal([20], world.GetStartedSeconds(after.IdOn("a")));
     }
 
     [Theory]
@@ -92,7 +92,7 @@ public sealed class RenamedLinesSpec : IDisposable
     [InlineData(OverlapPolicy.Skip, true, false)]
     public void A_run_under_the_old_name_counts_for_the_overlap_policy(OverlapPolicy overlap, bool oldLineRemains, bool isSkipped)
     {
-        var old = new Line("old").On("a");
+        var old = new Line("old").ToWatchedLine("a");
         var renamed = old with { Job = old.Job with { Name = JobId.Of("new") } };
         using var crontabs = new NodeCrontabs();
         crontabs.Publish(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));

@@ -20,13 +20,13 @@ public sealed class DrainingSpec : TestKit
     private static readonly DcronSettings Settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
 
     // Prevents another drain when the test terminates the actor system.
-    private const string More = "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
+    private const string ExtraConfig = "akka.loggers = []\nakka.coordinated-shutdown.run-by-actor-system-terminate = off";
 
     private readonly FakeTimeProvider clock = new();
     private readonly TestProbe executor;
 
     public DrainingSpec(ITestOutputHelper output)
-        : base(Draining.Config(Settings).WithFallback(ConfigurationFactory.ParseString(Patient.Settings + More)), "draining", output)
+        : base(Draining.Config(Settings).WithFallback(ConfigurationFactory.ParseString(LongTimeouts.Settings + ExtraConfig)), "draining", output)
     {
         executor = CreateTestProbe();
         Sys.ActorOf(ForwardActor.Props(executor.Ref), "executor");
@@ -36,7 +36,7 @@ public sealed class DrainingSpec : TestKit
     [Fact]
     public async Task Completes_as_soon_as_the_executor_is_drained()
     {
-        var ending = EndAsync();
+        var ending = RunShutdownAsync();
         await executor.ExpectMsgAsync<StopWork>();
         Assert.False(ending.IsCompleted);
 
@@ -48,7 +48,7 @@ public sealed class DrainingSpec : TestKit
     [Fact]
     public async Task Terminates_running_attempts_after_the_drain_timeout_and_awaits_their_results()
     {
-        var ending = EndAsync();
+        var ending = RunShutdownAsync();
         await executor.ExpectMsgAsync<StopWork>();
         var asker = executor.LastSender;
 
@@ -63,7 +63,7 @@ public sealed class DrainingSpec : TestKit
     [Fact]
     public async Task Kills_attempts_that_still_run_ten_seconds_after_termination()
     {
-        var ending = EndAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
+        var ending = RunShutdownAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
         await executor.ExpectMsgAsync<StopWork>();
         var asker = executor.LastSender;
         await executor.ExpectMsgAsync<EndAll>();
@@ -79,8 +79,8 @@ public sealed class DrainingSpec : TestKit
     [Fact]
     public async Task Terminates_running_attempts_immediately_on_a_downed_node()
     {
-        var ending = EndAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
-        Assert.Same(StopWork.Unheard, await executor.ExpectMsgAsync<StopWork>());
+        var ending = RunShutdownAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
+        Assert.Same(StopWork.AfterDowning, await executor.ExpectMsgAsync<StopWork>());
         var asker = executor.LastSender;
 
         await executor.ExpectMsgAsync<EndAll>();
@@ -93,7 +93,7 @@ public sealed class DrainingSpec : TestKit
     [Fact]
     public async Task Completes_even_if_the_results_are_never_acknowledged()
     {
-        var ending = EndAsync();
+        var ending = RunShutdownAsync();
 
         Assert.InRange(await AdvanceUntilAsync(() => ending.IsCompleted), Settings.DrainTimeout, TimeSpan.MaxValue);
     }
@@ -102,8 +102,8 @@ public sealed class DrainingSpec : TestKit
     public async Task Reports_the_stop_time_of_the_executor_after_the_drain()
     {
         DateTimeOffset? reported = null;
-        Draining.RegisterFarewell(Sys, executor.Ref, stoppedBy => Task.FromResult(reported = stoppedBy));
-        var ending = EndAsync();
+        Draining.RegisterStopTimeReport(Sys, executor.Ref, stoppedBy => Task.FromResult(reported = stoppedBy));
+        var ending = RunShutdownAsync();
         await executor.ExpectMsgAsync<StopWork>();
         executor.Reply(WorkStopped.Instance);
 
@@ -125,11 +125,11 @@ public sealed class DrainingSpec : TestKit
         await executor.ExpectMsgAsync<AskAttempts>();
         var id = new AttemptId(new ExecutionId(JobId.Of("job"), clock.GetUtcNow(), ""), "n1", 1);
 
-        executor.Reply(NodeAttempts.Of([new AttemptView(id, state, null, null, null)], 1));
+        executor.Reply(NodeAttempts.FromAttempts([new AttemptView(id, state, null, null, null)], 1));
         await skipping;
 
         Assert.Equal(skips, CoordinatedShutdown.Get(Sys).ShutdownReason is not null);
-        if (skips) await EndAsync();
+        if (skips) await RunShutdownAsync();
     }
 
     [Fact]
@@ -150,19 +150,19 @@ public sealed class DrainingSpec : TestKit
     public void The_shutdown_phase_timeout_exceeds_the_longest_drain() =>
         Assert.True(CoordinatedShutdown.Get(Sys).Timeout(CoordinatedShutdown.PhaseBeforeServiceUnbind) >= Settings.DrainTimeout + TimeSpan.FromSeconds(15));
 
-    private Task EndAsync() => EndAsync(CoordinatedShutdown.UnknownReason.Instance);
+    private Task RunShutdownAsync() => RunShutdownAsync(CoordinatedShutdown.UnknownReason.Instance);
 
-    private Task EndAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
+    private Task RunShutdownAsync(CoordinatedShutdown.Reason reason) => CoordinatedShutdown.Get(Sys).Run(reason).WaitAsync(Patience, TimeProvider.System);
 
     // Advances in steps, because the code under test may not have started its timer yet.
-    private async Task<TimeSpan> AdvanceUntilAsync(Func<bool> isSo)
+    private async Task<TimeSpan> AdvanceUntilAsync(Func<bool> condition)
     {
         var start = clock.GetUtcNow();
         await Runs.Until(() =>
         {
-            if (isSo()) return true;
+            if (condition()) return true;
             clock.Advance(TimeSpan.FromSeconds(1));
-            return isSo();
+            return condition();
         }, "the shutdown goes on");
         return clock.GetUtcNow() - start;
     }

@@ -7,9 +7,9 @@ namespace Dcron.Actors.Tests.Executor;
 
 public sealed class ExecutionLeaseSpec
 {
-    private static readonly Address A = Of("a"), B = Of("b"), C = Of("c"), D = Of("d");
+    private static readonly Address A = CreateAddress("a"), B = CreateAddress("b"), C = CreateAddress("c"), D = CreateAddress("d");
 
-    private readonly SetClock clock = new() { Milliseconds = 100_000 };
+    private readonly ManualClock clock = new() { Milliseconds = 100_000 };
     private readonly ExecutionLease lease;
 
     public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock);
@@ -34,18 +34,18 @@ public sealed class ExecutionLeaseSpec
     [MemberData(nameof(Cases))]
     public void Requires_confirmations_from_enough_schedulers_to_survive_a_split(string schedulers, string confirming, bool valid)
     {
-        var stamp = lease.Ask(Those(schedulers));
-        foreach (var by in Those(confirming)) lease.Confirm(by, stamp);
+        var stamp = lease.BeginRequest(ToAddresses(schedulers));
+        foreach (var by in ToAddresses(confirming)) lease.Confirm(by, stamp);
         Assert.Equal(valid, lease.IsValid);
     }
 
     [Fact]
     public void Lasts_from_the_request_time_of_the_oldest_required_confirmation()
     {
-        var first = lease.Ask([A, B, C]);
+        var first = lease.BeginRequest([A, B, C]);
         lease.Confirm(A, first);
         clock.Milliseconds += 1000;
-        var second = lease.Ask([A, B, C]);
+        var second = lease.BeginRequest([A, B, C]);
         lease.Confirm(B, second);
 
         clock.Milliseconds = first + 2999;
@@ -63,29 +63,29 @@ public sealed class ExecutionLeaseSpec
     [Fact]
     public void Is_not_granted_by_the_local_scheduler_alone()
     {
-        foreach (var by in (Address[])[A, B, C]) lease.Confirm(by, lease.Ask([A, B, C]));
+        foreach (var by in (Address[])[A, B, C]) lease.Confirm(by, lease.BeginRequest([A, B, C]));
         clock.Milliseconds += 25_000;
 
-        lease.Confirm(A, lease.Ask([A, B, C]));
+        lease.Confirm(A, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
     }
 
     [Fact]
     public void Needs_no_confirmation_from_schedulers_that_have_left()
     {
-        lease.Confirm(C, lease.Ask([A, B, C]));
+        lease.Confirm(C, lease.BeginRequest([A, B, C]));
         Assert.False(lease.IsValid);
 
-        lease.Ask([C]);
+        lease.BeginRequest([C]);
         Assert.True(lease.IsValid);
-        lease.Ask([A, B, C]);
+        lease.BeginRequest([A, B, C]);
         Assert.False(lease.IsValid);
     }
 
     [Fact]
     public void Ignores_future_and_out_of_order_confirmations()
     {
-        var stamp = lease.Ask([A]);
+        var stamp = lease.BeginRequest([A]);
         lease.Confirm(A, stamp + 1);
         Assert.False(lease.IsValid);
         lease.Confirm(A, stamp);
@@ -99,12 +99,12 @@ public sealed class ExecutionLeaseSpec
     public void Is_missing_after_one_lease_period_without_confirmation()
     {
         Assert.False(lease.IsMissing);
-        lease.Ask([A]);
+        lease.BeginRequest([A]);
         clock.Milliseconds += 2999;
         Assert.False(lease.IsMissing);
         clock.Milliseconds++;
         Assert.True(lease.IsMissing);
-        lease.Confirm(A, lease.Ask([A]));
+        lease.Confirm(A, lease.BeginRequest([A]));
         Assert.False(lease.IsMissing);
     }
 
@@ -119,12 +119,12 @@ public sealed class ExecutionLeaseSpec
     [InlineData("ab", "s-", false)] // half is not enough with a membership table
     public void Requires_one_membership_table_read_or_confirmation_from_all_schedulers(string schedulers, string words, bool valid)
     {
-        var stamp = lease.Ask(Those(schedulers));
-        foreach (var (by, word) in Those(schedulers).Zip(words))
+        var stamp = lease.BeginRequest(ToAddresses(schedulers));
+        foreach (var (by, word) in ToAddresses(schedulers).Zip(words))
         {
             if (word == '-') continue;
             lease.Confirm(by, stamp,
-                new MembershipVerdict(HasList: true, Spares: word != 'o', char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null));
+                new MembershipVerdict(HasList: true, KeepsExecutor: word != 'o', char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null));
         }
 
         Assert.Equal(valid, lease.IsValid);
@@ -133,25 +133,25 @@ public sealed class ExecutionLeaseSpec
     [Fact]
     public void Counts_from_the_table_read_and_otherwise_needs_joining_schedulers_too()
     {
-        var stamp = lease.Ask([A], [B]);
+        var stamp = lease.BeginRequest([A], [B]);
         lease.Confirm(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));
         clock.Milliseconds = stamp + 1999;
         Assert.True(lease.IsValid);
         clock.Milliseconds++;
         Assert.False(lease.IsValid);
 
-        stamp = lease.Ask([A], [B]);
+        stamp = lease.BeginRequest([A], [B]);
         lease.Confirm(A, stamp, new MembershipVerdict(true, true, null));
         Assert.False(lease.IsValid);
         lease.Confirm(B, stamp, new MembershipVerdict(true, true, null));
         Assert.True(lease.IsValid);
     }
 
-    private static Address Of(string host) => new("akka.tcp", "dcron", host, 4053);
+    private static Address CreateAddress(string host) => new("akka.tcp", "dcron", host, 4053);
 
-    private static Address[] Those(string names) => [.. names.Select(n => n switch { 'a' => A, 'b' => B, 'c' => C, _ => D })];
+    private static Address[] ToAddresses(string names) => [.. names.Select(n => n switch { 'a' => A, 'b' => B, 'c' => C, _ => D })];
 
-    private sealed class SetClock : IBootClock
+    private sealed class ManualClock : IBootClock
     {
         public long Milliseconds { get; set; }
     }

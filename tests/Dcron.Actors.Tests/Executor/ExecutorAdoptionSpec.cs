@@ -19,44 +19,44 @@ namespace Dcron.Actors.Tests.Executor;
 public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTest(output)
 {
     private static readonly Incarnation Owner = new(100);
-    private static readonly ArmedAttempt Free = Attempt("free", Noon), Exclusive = Attempt("exclusive", Noon) with { Exclusive = true };
+    private static readonly ArmedAttempt NonExclusive = Attempt("free", Noon), Exclusive = Attempt("exclusive", Noon) with { Exclusive = true };
 
-    private readonly string folder = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
+    private readonly string directory = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
 
     [Fact]
     public async Task Reports_an_adopted_commands_owner_that_a_crash_loop_evicted_from_the_ledger()
     {
-        var shim = Leave(Free);
+        var shim = CreateShimWithCommands(NonExclusive);
         for (var i = 1; i <= 60; i++) OpenLedger(new Incarnation(Owner.Value + i)).Dispose();
         using (var last = OpenLedger(new Incarnation(Owner.Value + 61))) Assert.DoesNotContain(Owner, last.Predecessors);
-        var executor = await AdoptAsync();
+        var executor = await StartAdoptingExecutorAsync();
 
-        var report = await HelloAsync(executor, 1, awaitsReturn: true);
+        var report = await SendHelloAsync(executor, 1, awaitsReturn: true);
 
         Assert.Contains(Owner, report.Predecessors);
-        Assert.Equal([new LedgerEntry(Free.Id, LedgerPhase.Running, Noon) { Adopted = true }], report.Entries);
-        await RestartLeavesAllAsync(executor, shim);
+        Assert.Equal([new LedgerEntry(NonExclusive.Id, LedgerPhase.Running, Noon) { Adopted = true }], report.Entries);
+        await AssertRestartStopsNothingAsync(executor, shim);
     }
 
     [Fact]
     public async Task A_restart_leaves_commands_running_if_the_scheduler_awaits_the_node()
     {
-        var shim = Leave(Free, Exclusive);
-        var executor = await AdoptAsync();
+        var shim = CreateShimWithCommands(NonExclusive, Exclusive);
+        var executor = await StartAdoptingExecutorAsync();
 
-        await HelloAsync(executor, 1, awaitsReturn: true);
+        await SendHelloAsync(executor, 1, awaitsReturn: true);
 
-        Assert.Equal(2, await AdoptableAsync(executor));
-        await RestartLeavesAllAsync(executor, shim);
+        Assert.Equal(2, await GetAdoptableCountAsync(executor));
+        await AssertRestartStopsNothingAsync(executor, shim);
     }
 
     [Fact]
     public async Task Terminates_adopted_exclusive_commands_under_an_older_scheduler()
     {
-        var shim = Leave(Free, Exclusive);
-        var executor = await AdoptAsync();
+        var shim = CreateShimWithCommands(NonExclusive, Exclusive);
+        var executor = await StartAdoptingExecutorAsync();
 
-        await HelloAsync(executor, 1, awaitsReturn: false);
+        await SendHelloAsync(executor, 1, awaitsReturn: false);
 
         var batch = await Scheduler.FishForMessageAsync<ReportBatch>(told => told.Reports.OfType<Report.Finished>().Any());
         var finished = Assert.Single(batch.Reports.OfType<Report.Finished>());
@@ -67,54 +67,54 @@ public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTes
     [Fact]
     public async Task With_an_older_scheduler_a_restart_drains()
     {
-        var shim = Leave(Free);
-        var executor = await AdoptAsync();
-        await HelloAsync(executor, 1, awaitsReturn: false);
-        Assert.Equal(0, await AdoptableAsync(executor));
+        var shim = CreateShimWithCommands(NonExclusive);
+        var executor = await StartAdoptingExecutorAsync();
+        await SendHelloAsync(executor, 1, awaitsReturn: false);
+        Assert.Equal(0, await GetAdoptableCountAsync(executor));
         var shutdown = CreateTestProbe();
 
         executor.Tell(StopWork.ForRestart, shutdown.Ref);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
-        await NothingCameAsync(shutdown);
+        await AssertNoMessageAsync(shutdown);
         executor.Tell(EndAll.Instance);
         await Runs.Until(() => shim.Stops.Count > 0, "the command is stopped after the drain timeout");
-        Assert.Equal([(Free.Id, Outcome.Lost)], shim.Stops);
+        Assert.Equal([(NonExclusive.Id, Outcome.Lost)], shim.Stops);
     }
 
     protected override void AfterAll()
     {
         _ = Shims?.DetachAsync();
         base.AfterAll();
-        System.IO.Directory.Delete(folder, recursive: true);
+        System.IO.Directory.Delete(directory, recursive: true);
     }
 
-    private ScriptedShim Leave(params ArmedAttempt[] commands)
+    private ScriptedShim CreateShimWithCommands(params ArmedAttempt[] commands)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs shims");
         // These specs start no command, so the executor's own shim need not work.
-        Settings = Settings with { StartsFile = Path.Combine(folder, "n1.starts"), Orphans = OrphanPolicy.Adopt, ShimProgram = ["/usr/bin/false"] };
+        Settings = Settings with { StartsFile = Path.Combine(directory, "n1.starts"), Orphans = OrphanPolicy.Adopt, ShimProgram = ["/usr/bin/false"] };
         using var ledger = OpenLedger(Owner);
-        ledger.Starting([.. commands.Select(command => new DueStart(command, Noon))]);
+        ledger.TryRecordStarts([.. commands.Select(command => new DueStart(command, Noon))]);
         return new ScriptedShim(Settings.ShimFolder!, Owner, commands);
     }
 
     private StartLedger OpenLedger(Incarnation process) => StartLedger.Open(Settings.StartsFile, process, BootId.Current(Clock, BootClock), NoLogger.Instance);
 
-    private async Task<IActorRef> AdoptAsync()
+    private async Task<IActorRef> StartAdoptingExecutorAsync()
     {
         Shims = new Shims(new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false), Clock, BootClock, _ => { });
         await Shims.OpenAsync().WaitAsync(Patience, TimeProvider.System);
         return Start();
     }
 
-    private async Task<int> AdoptableAsync(IActorRef executor)
+    private async Task<int> GetAdoptableCountAsync(IActorRef executor)
     {
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
         return (await Directory.FishForMessageAsync<PulseRequest>(pulse => pulse.Clock > Noon)).Adoptable;
     }
 
-    private async Task RestartLeavesAllAsync(IActorRef executor, ScriptedShim shim)
+    private async Task AssertRestartStopsNothingAsync(IActorRef executor, ScriptedShim shim)
     {
         await executor.Ask<WorkStopped>(StopWork.ForRestart, Patience);
         await shim.Detached.WaitAsync(Patience, TimeProvider.System);

@@ -10,17 +10,17 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Skips_attempts_whose_start_deadline_passed_during_a_clock_jump()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(
             executor,
             new Order.Arm(Attempt("unwanted", Due) with { StartBy = Due.AddMinutes(1) }),
             new Order.Arm(Attempt("wanted", Due) with { StartBy = Due.AddHours(2) }),
             new Order.Arm(Attempt("by-hand", Due)),
             new Order.Arm(Attempt("later", Noon.AddHours(2)) with { StartBy = Noon.AddHours(3) }));
 
-        await StepAsync(executor, hours: 1);
+        await JumpClockAsync(executor, hours: 1);
 
-        var runs = new[] { (await Runner.StartedAsync()).Run.Attempt.Id.Execution.Job.Value, (await Runner.StartedAsync()).Run.Attempt.Id.Execution.Job.Value };
+        var runs = new[] { (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value, (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value };
         Assert.Equal(["by-hand", "wanted"], runs.Order(StringComparer.Ordinal));
         var skipped = Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.OfType<Report.Finished>());
         Assert.Equal(("unwanted", Outcome.Skipped), (skipped.Attempt.Execution.Job.Value, skipped.Result.Outcome));
@@ -31,47 +31,47 @@ public sealed class ExecutorClockSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Starts_an_attempt_that_waited_for_the_lease_past_its_deadline()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { StartBy = Due.AddMinutes(1) }));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { StartBy = Due.AddMinutes(1) }));
 
         for (var i = 0; i < 20; i++) await AdvanceAsync(executor, TimeSpan.FromSeconds(10));
-        await ConfirmAsync(executor);
+        await GrantLeaseAsync(executor);
 
-        Assert.Equal("a", (await Runner.StartedAsync()).Run.Attempt.Id.Execution.Job.Value);
+        Assert.Equal("a", (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value);
     }
 
     [Fact]
     public async Task A_forward_clock_jump_does_not_trigger_a_timeout()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon, timeout: TimeSpan.FromMinutes(30)));
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon, timeout: TimeSpan.FromMinutes(30)));
 
-        await StepAsync(executor, hours: 1);
+        await JumpClockAsync(executor, hours: 1);
         Assert.False(run.IsStopped());
-        await StepAsync(executor, hours: -2);
+        await JumpClockAsync(executor, hours: -2);
         await AdvanceAsync(executor, TimeSpan.FromMinutes(30));
 
-        await run.StoppedAsync();
+        await run.WaitForStopRequestAsync();
     }
 
     [Fact]
     public async Task A_backward_clock_jump_starts_nothing_early()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
 
-        await StepAsync(executor, hours: -1);
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromMinutes(59));
-        Assert.Equal(0, Runner.Count);
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromMinutes(2));
+        await JumpClockAsync(executor, hours: -1);
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromMinutes(59));
+        Assert.Equal(0, Runner.StartedCount);
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromMinutes(2));
 
-        await Runner.StartedAsync();
+        await Runner.WaitForStartAsync();
     }
 
-    private async Task StepAsync(IActorRef executor, int hours)
+    private async Task JumpClockAsync(IActorRef executor, int hours)
     {
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
         Clock.Step(TimeSpan.FromHours(hours));
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(1));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
     }
 }

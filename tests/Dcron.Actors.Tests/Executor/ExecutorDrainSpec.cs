@@ -13,7 +13,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task An_idle_executor_drains_immediately()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
 
         executor.Tell(StopWork.Instance, TestActor);
 
@@ -24,15 +24,15 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Starts_nothing_while_draining_and_sends_a_notice_every_second()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
         executor.Tell(StopWork.Instance, TestActor);
         await Scheduler.ExpectMsgAsync<DrainNotice>();
 
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(1));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
 
         await Scheduler.ExpectMsgAsync<DrainNotice>();
-        Assert.Equal(0, Runner.Count);
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Theory]
@@ -41,26 +41,26 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Per_node_lines_start_until_the_awaited_run_ends_or_the_timeout_nears(bool ends)
     {
         (IsLocal, Settings) = (true, Settings with { DrainTimeout = TimeSpan.FromSeconds(35) });
-        var executor = await StartObeyingAsync();
-        var awaited = await RunningAsync(executor, Attempt("long", Noon));
+        var executor = await StartConnectedAsync();
+        var awaited = await StartAttemptAsync(executor, Attempt("long", Noon));
 
         executor.Tell(StopWork.Instance, TestActor);
-        await RunningAsync(executor, Attempt("next", Noon));
+        await StartAttemptAsync(executor, Attempt("next", Noon));
 
-        if (ends) awaited.End(RunEnd.Succeeded(0));
+        if (ends) awaited.Complete(RunEnd.Succeeded(0));
         else await AdvanceAsync(executor, TimeSpan.FromSeconds(5));
         await Scheduler.FishForMessageAsync(message => message is DrainNotice);
-        Assert.Equal(2, Runner.Count);
+        Assert.Equal(2, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Sends_a_drain_notice_to_a_new_scheduler()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         executor.Tell(StopWork.Instance, TestActor);
         await Scheduler.ExpectMsgAsync<DrainNotice>();
 
-        await HelloAsync(executor, 2);
+        await SendHelloAsync(executor, 2);
 
         Assert.Equal(2, (await Scheduler.ExpectMsgAsync<DrainNotice>()).Term);
     }
@@ -68,14 +68,14 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Finishes_draining_when_its_armed_attempts_are_disarmed()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Due);
-        await OrderAsync(executor, new Order.Arm(attempt));
+        await SendOrdersAsync(executor, new Order.Arm(attempt));
         executor.Tell(StopWork.Instance, TestActor);
         await Scheduler.ExpectMsgAsync<DrainNotice>();
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
 
-        await OrderAsync(executor, new Order.Disarm(attempt.Id, 1));
+        await SendOrdersAsync(executor, new Order.Disarm(attempt.Id, 1));
 
         await ExpectMsgAsync<WorkStopped>();
     }
@@ -83,13 +83,13 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Waits_only_three_seconds_for_the_scheduler_to_disarm_attempts()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
         executor.Tell(StopWork.Instance, TestActor);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(2));
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
 
         await ExpectMsgAsync<WorkStopped>();
@@ -98,17 +98,17 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Finishes_draining_when_scheduler_and_history_acknowledge_the_result()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
-        var run = await RunningAsync(executor, attempt);
+        var run = await StartAttemptAsync(executor, attempt);
         executor.Tell(StopWork.Instance, TestActor);
         await Scheduler.ExpectMsgAsync<DrainNotice>();
 
-        run.End(RunEnd.Succeeded(0));
-        await FinishedAsync();
-        await OrderAsync(executor, new Order.Acknowledge(attempt.Id));
-        await SettledAsync(executor);
-        await NothingCameAsync();
+        run.Complete(RunEnd.Succeeded(0));
+        await ExpectResultAsync();
+        await SendOrdersAsync(executor, new Order.Acknowledge(attempt.Id));
+        await WaitUntilIdleAsync(executor);
+        await AssertNoMessageAsync();
         executor.Tell(new AttemptsRecorded(Self, (await History.ExpectMsgAsync<RecordAttempts>()).Number));
 
         await ExpectMsgAsync<WorkStopped>();
@@ -117,14 +117,14 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task A_downed_node_waits_for_running_attempts_but_not_for_acknowledgements()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon));
-        await OrderAsync(executor, new Order.Arm(Attempt("b", Due)));
-        executor.Tell(StopWork.Unheard, TestActor);
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon));
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("b", Due)));
+        executor.Tell(StopWork.AfterDowning, TestActor);
         await Scheduler.ExpectMsgAsync<DrainNotice>();
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
 
-        run.End(RunEnd.Succeeded(0));
+        run.Complete(RunEnd.Succeeded(0));
 
         await ExpectMsgAsync<WorkStopped>();
     }
@@ -137,10 +137,10 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
         var log = CreateTestProbe();
         Sys.EventStream.SetLogLevel(LogLevel.InfoLevel);
         Sys.EventStream.Subscribe(log, typeof(Info));
-        var executor = await StartObeyingAsync();
-        await RunningAsync(executor, Attempt("a", Noon));
+        var executor = await StartConnectedAsync();
+        await StartAttemptAsync(executor, Attempt("a", Noon));
 
-        executor.Tell(downed ? StopWork.Unheard : StopWork.Instance, TestActor);
+        executor.Tell(downed ? StopWork.AfterDowning : StopWork.Instance, TestActor);
 
         var logged = await log.FishForMessageAsync<Info>(info => $"{info.Message}".Contains(" running attempts", StringComparison.Ordinal));
         Assert.StartsWith(line, $"{logged.Message}", StringComparison.Ordinal);
@@ -149,18 +149,18 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task An_attempt_terminated_by_shutdown_is_reported_as_lost()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon));
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon));
 
         executor.Tell(EndAll.Instance);
-        await run.StoppedAsync();
-        run.End(RunEnd.Failed("signal 15"));
+        await run.WaitForStopRequestAsync();
+        run.Complete(RunEnd.Failed("signal 15"));
 
-        var result = await FinishedAsync();
+        var result = await ExpectResultAsync();
         Assert.Equal((Outcome.Lost, "node n1 was stopped while it ran"), (result.Outcome, result.Reason));
     }
 
-    private async Task NothingCameAsync()
+    private async Task AssertNoMessageAsync()
     {
         var fence = new object();
         TestActor.Tell(fence);

@@ -13,25 +13,25 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     public async Task Refuses_orders_and_hellos_of_a_lower_term()
     {
         var executor = Start();
-        await HelloAsync(executor, 2);
-        await ConfirmAsync(executor);
+        await SendHelloAsync(executor, 2);
+        await GrantLeaseAsync(executor);
 
         executor.Tell(new OrderBatch(1, Self, 1, [new Order.Arm(Attempt("a", Noon))]), Scheduler.Ref);
         executor.Tell(new Hello(1, Self), Scheduler.Ref);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
-        await NothingCameAsync(Scheduler);
-        Assert.Equal(0, Runner.Count);
+        await AssertNoMessageAsync(Scheduler);
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Reports_its_ledger_and_previous_term_to_a_new_scheduler()
     {
-        var executor = await StartObeyingAsync();
-        await RunningAsync(executor, Attempt("a", Noon));
-        await OrderAsync(executor, new Order.Arm(Attempt("b", Due)));
+        var executor = await StartConnectedAsync();
+        await StartAttemptAsync(executor, Attempt("a", Noon));
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("b", Due)));
 
-        var ledger = await HelloAsync(executor, 2);
+        var ledger = await SendHelloAsync(executor, 2);
 
         Assert.Equal((2, Self, 1, 11), (ledger.Term, ledger.From, ledger.PreviousTerm, ledger.Session));
         Assert.Equal(
@@ -42,13 +42,13 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     [Fact]
     public async Task Starts_attempts_armed_in_an_earlier_term()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
-        await HelloAsync(executor, 2);
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
+        await SendHelloAsync(executor, 2);
 
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
 
-        await Runner.StartedAsync();
+        await Runner.WaitForStartAsync();
         Assert.Equal(2, (await Scheduler.ExpectMsgAsync<ReportBatch>()).Term);
     }
 
@@ -59,55 +59,55 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
 
         executor.Tell(new Hello(1, new Incarnation(8)), Scheduler.Ref);
         executor.Tell(new OrderBatch(1, new Incarnation(8), 1, [new Order.Arm(Attempt("a", Noon))]), Scheduler.Ref);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
-        await NothingCameAsync(Scheduler);
+        await AssertNoMessageAsync(Scheduler);
     }
 
     [Fact]
     public async Task Applies_each_batch_once_and_in_order()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var (first, second) = (Attempt("a", Due), Attempt("b", Due));
 
-        await BatchAsync(executor, 2, taken: 0, new Order.Arm(second));
-        await BatchAsync(executor, 1, taken: 1, new Order.Arm(first));
-        await BatchAsync(executor, 2, taken: 2, new Order.Disarm(first.Id, 1));
-        Assert.Equal(new Report.Disarmed(first.Id, 1), await ReportAsync());
-        await BatchAsync(executor, 1, taken: 2, new Order.Arm(first));
+        await SendBatchAsync(executor, 2, taken: 0, new Order.Arm(second));
+        await SendBatchAsync(executor, 1, taken: 1, new Order.Arm(first));
+        await SendBatchAsync(executor, 2, taken: 2, new Order.Disarm(first.Id, 1));
+        Assert.Equal(new Report.Disarmed(first.Id, 1), await ExpectReportAsync());
+        await SendBatchAsync(executor, 1, taken: 2, new Order.Arm(first));
 
-        Assert.Empty((await HelloAsync(executor, 1)).Entries);
+        Assert.Empty((await SendHelloAsync(executor, 1)).Entries);
     }
 
     [Fact]
     public async Task Restarts_batch_numbering_after_a_hello()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
-        await HelloAsync(executor, 1);
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
+        await SendHelloAsync(executor, 1);
 
-        await BatchAsync(executor, 1, taken: 1, new Order.Arm(Attempt("b", Due)));
+        await SendBatchAsync(executor, 1, taken: 1, new Order.Arm(Attempt("b", Due)));
 
-        Assert.Equal(2, (await HelloAsync(executor, 1)).Entries.Length);
+        Assert.Equal(2, (await SendHelloAsync(executor, 1)).Entries.Length);
     }
 
     [Fact]
     public async Task Runs_an_attempt_once_however_often_it_is_armed()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
-        var run = await RunningAsync(executor, attempt);
-        await OrderAsync(executor, new Order.Arm(attempt));
-        run.End(RunEnd.Succeeded(0));
-        await FinishedAsync();
+        var run = await StartAttemptAsync(executor, attempt);
+        await SendOrdersAsync(executor, new Order.Arm(attempt));
+        run.Complete(RunEnd.Succeeded(0));
+        await ExpectResultAsync();
 
-        await OrderAsync(executor, new Order.Arm(attempt));
-        await ConfirmAsync(executor);
+        await SendOrdersAsync(executor, new Order.Arm(attempt));
+        await GrantLeaseAsync(executor);
 
-        Assert.Equal(1, Runner.Count);
+        Assert.Equal(1, Runner.StartedCount);
     }
 
-    private async Task BatchAsync(IActorRef executor, long number, long taken, Order order)
+    private async Task SendBatchAsync(IActorRef executor, long number, long taken, Order order)
     {
         executor.Tell(new OrderBatch(1, Self, number, [order]), Scheduler.Ref);
         Assert.Equal(new OrdersTaken(1, Self, taken), await Scheduler.ExpectMsgAsync<OrdersTaken>());

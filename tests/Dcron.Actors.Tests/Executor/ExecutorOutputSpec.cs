@@ -17,16 +17,16 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         var (_, service, run) = await StartWorkAsync();
         run.Run.Output.Append("hello");
 
-        Assert.Equal(new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)), await AskAsync(service, 0, wait: true));
-        Assert.Equal(new OutputRead(true, false, 5, null), await AskAsync(service, 5, wait: false));
+        Assert.Equal(new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)), await ReadOutputAsync(service, 0, wait: true));
+        Assert.Equal(new OutputRead(true, false, 5, null), await ReadOutputAsync(service, 5, wait: false));
     }
 
     [Fact]
     public async Task Answers_a_waiting_reader_when_output_arrives()
     {
         var (_, service, run) = await StartWorkAsync();
-        var asked = AskAsync(service, 0, wait: true);
-        await SettledAsync(service);
+        var asked = ReadOutputAsync(service, 0, wait: true);
+        await WaitUntilIdleAsync(service);
 
         run.Run.Output.Append("hello");
         Clock.Advance(TimeSpan.FromMilliseconds(100));
@@ -38,10 +38,10 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     public async Task Sends_a_waiting_reader_an_empty_reply_as_a_heartbeat()
     {
         var (_, service, _) = await StartWorkAsync();
-        var asked = AskAsync(service, 0, wait: true);
-        await SettledAsync(service);
+        var asked = ReadOutputAsync(service, 0, wait: true);
+        await WaitUntilIdleAsync(service);
 
-        Clock.Advance(LiveOutputActor.LongestWait);
+        Clock.Advance(LiveOutputActor.LongPollTimeout);
 
         Assert.Equal(new OutputRead(true, false, 0, null), await asked);
     }
@@ -50,38 +50,38 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     public async Task An_existing_reader_gets_the_remaining_output_after_the_attempt_finishes()
     {
         var (executor, service, run) = await StartWorkAsync();
-        await AskAsync(service, 0, wait: false);
+        await ReadOutputAsync(service, 0, wait: false);
 
         run.Run.Output.Append("bye");
-        run.End(RunEnd.Succeeded(0));
-        await FinishedAsync();
-        await SettledAsync(executor);
+        run.Complete(RunEnd.Succeeded(0));
+        await ExpectResultAsync();
+        await WaitUntilIdleAsync(executor);
 
-        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)), await AskAsync(service, 1, wait: true));
+        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(1, "ye", 3, 0)), await ReadOutputAsync(service, 1, wait: true));
         // A new reader gets the history's copy, which may have been deleted.
-        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 0, wait: true));
+        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
-        await SettledAsync(service);
-        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 1, wait: true));
+        await WaitUntilIdleAsync(service);
+        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(service, 1, wait: true));
     }
 
     [Fact]
     public async Task Returns_nothing_for_an_attempt_that_has_not_started()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
 
-        Assert.Equal(OutputRead.Nothing, await AskAsync(await DeskAsync(executor), 0, wait: true));
+        Assert.Equal(OutputRead.Nothing, await ReadOutputAsync(await ResolveOutputActorAsync(executor), 0, wait: true));
     }
 
     private async Task<(IActorRef Executor, IActorRef Service, ScriptedRun Run)> StartWorkAsync()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Work);
-        return (executor, await DeskAsync(executor), run);
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Work);
+        return (executor, await ResolveOutputActorAsync(executor), run);
     }
 
-    private Task<IActorRef> DeskAsync(IActorRef executor) => Sys.ActorSelection(executor.Path / LiveOutputActor.Name).ResolveOne(TimeSpan.FromSeconds(60));
+    private Task<IActorRef> ResolveOutputActorAsync(IActorRef executor) => Sys.ActorSelection(executor.Path / LiveOutputActor.Name).ResolveOne(TimeSpan.FromSeconds(60));
 
-    private static Task<OutputRead> AskAsync(IActorRef service, long offset, bool wait) =>
+    private static Task<OutputRead> ReadOutputAsync(IActorRef service, long offset, bool wait) =>
         service.Ask<OutputRead>(new AskOutput(Work.Id, offset, wait), TimeSpan.FromSeconds(60));
 }

@@ -13,74 +13,74 @@ public sealed class ExecutorOverlapSpec(ITestOutputHelper output) : ExecutorTest
     [Fact]
     public async Task Skips_an_overlapping_attempt_and_reports_the_skip()
     {
-        var executor = await StartObeyingAsync();
-        await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Skip });
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Skip }));
+        var executor = await StartConnectedAsync();
+        await StartAttemptAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Skip });
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Skip }));
 
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(new AttemptResult(Outcome.Skipped, null, "overlap: a.20261124T120000Z was still open", null, Due), await FinishedAsync());
-        Assert.Equal(1, Runner.Count);
+        Assert.Equal(new AttemptResult(Outcome.Skipped, null, "overlap: a.20261124T120000Z was still open", null, Due), await ExpectResultAsync());
+        Assert.Equal(1, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Starts_a_queued_attempt_when_the_previous_one_finishes()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Queue });
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Queue }));
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(12));
-        await NothingCameAsync(Scheduler);
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Queue });
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Queue }));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(12));
+        await AssertNoMessageAsync(Scheduler);
 
-        run.End(RunEnd.Succeeded(0));
+        run.Complete(RunEnd.Succeeded(0));
 
-        Assert.Equal(Due, (await Runner.StartedAsync()).Run.Attempt.StartAt);
+        Assert.Equal(Due, (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);
     }
 
     [Fact]
     public async Task Stops_the_running_attempt_before_starting_its_replacement()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Replace }));
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Replace }));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
         Assert.True(run.IsStopped());
-        Assert.Equal(1, Runner.Count);
+        Assert.Equal(1, Runner.StartedCount);
 
-        run.End(RunEnd.Failed("exit code 1", 1));
+        run.Complete(RunEnd.Failed("exit code 1", 1));
 
-        Assert.Equal(Due, (await Runner.StartedAsync()).Run.Attempt.StartAt);
+        Assert.Equal(Due, (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);
     }
 
     [Fact]
     public async Task Does_not_apply_the_overlap_policy_without_a_lease()
     {
-        var executor = await StartObeyingAsync();
-        var run = await RunningAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Replace }));
+        var executor = await StartConnectedAsync();
+        var run = await StartAttemptAsync(executor, Attempt("a", Noon) with { Overlap = OverlapPolicy.Replace });
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Replace }));
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(10));
         Assert.False(run.IsStopped());
 
-        await ConfirmAsync(executor);
+        await GrantLeaseAsync(executor);
         Assert.True(run.IsStopped());
     }
 
     [Fact]
     public async Task A_retryable_failure_blocks_the_next_attempt_until_acknowledged()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var first = Attempt("a", Noon) with { Overlap = OverlapPolicy.Queue, RetryPossible = true };
-        var run = await RunningAsync(executor, first);
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Queue }));
-        run.End(RunEnd.Failed("exit code 1", 1));
-        Assert.Equal(Outcome.Failed, (await FinishedAsync()).Outcome);
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
-        Assert.Equal(1, Runner.Count);
+        var run = await StartAttemptAsync(executor, first);
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due) with { Overlap = OverlapPolicy.Queue }));
+        run.Complete(RunEnd.Failed("exit code 1", 1));
+        Assert.Equal(Outcome.Failed, (await ExpectResultAsync()).Outcome);
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
+        Assert.Equal(1, Runner.StartedCount);
 
         // Send directly: the failure has been resent meanwhile, so the next message is not this batch's acknowledgement.
         executor.Tell(new OrderBatch(1, Self, 3, [new Order.Acknowledge(first.Id)]), Scheduler.Ref);
 
-        Assert.Equal(Due, (await Runner.StartedAsync()).Run.Attempt.StartAt);
+        Assert.Equal(Due, (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);
     }
 }

@@ -22,12 +22,12 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     {
         Settings = DcronSettings.From(ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)) with { NodeName = "n1" };
         MeasureOpenFiles = _ => null;
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
 
-        await OrderAsync(executor, [.. Enumerable.Range(0, 250).Select(i => new Order.Arm(Attempt("hung", Noon.AddSeconds(-i))))]);
+        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 250).Select(i => new Order.Arm(Attempt("hung", Noon.AddSeconds(-i))))]);
 
-        var hung = await ShowAsync(executor, "hung");
+        var hung = await GetAttemptsAsync(executor, "hung");
         Assert.Equal((share, 250 - share), (hung.Running, hung.Queued));
         Assert.StartsWith($"waiting for a free slot on n1, {share} of 200 in use", hung.WaitReason, StringComparison.Ordinal);
     }
@@ -38,19 +38,19 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Batches_results_during_a_backlog_but_answers_orders_immediately(bool disarms)
     {
         Settings = Settings with { MaxRunning = 1 };
-        var executor = await StartObeyingAsync();
-        var first = await RunningAsync(executor, Attempt("first", Noon));
-        var waiting = Enumerable.Range(0, ExecutorActor.GatherFrom + 2).Select(i => Attempt($"job-{i}", Noon)).ToList();
-        await OrderAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
+        var executor = await StartConnectedAsync();
+        var first = await StartAttemptAsync(executor, Attempt("first", Noon));
+        var waiting = Enumerable.Range(0, ExecutorActor.BatchingThreshold + 2).Select(i => Attempt($"job-{i}", Noon)).ToList();
+        await SendOrdersAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
 
-        first.End(RunEnd.Succeeded(0));
-        await Runner.StartedAsync();
-        await SettledAsync(executor);
-        await NothingCameAsync(Scheduler);
-        await NothingCameAsync(History);
+        first.Complete(RunEnd.Succeeded(0));
+        await Runner.WaitForStartAsync();
+        await WaitUntilIdleAsync(executor);
+        await AssertNoMessageAsync(Scheduler);
+        await AssertNoMessageAsync(History);
 
         if (disarms) executor.Tell(new OrderBatch(1, Self, 3, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
-        else await AdvanceAsync(executor, ExecutorActor.LongestGathering);
+        else await AdvanceAsync(executor, ExecutorActor.MaxBatchDelay);
 
         Type[] gathered = [typeof(Report.Finished), typeof(Report.Started), .. disarms ? [typeof(Report.Disarmed)] : Type.EmptyTypes];
         Assert.Equal(gathered, (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType()));
@@ -61,15 +61,15 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Reports_the_misfires_of_a_backlog_as_skipped_and_starts_the_latest()
     {
         Settings = Settings with { MaxRunning = 1 };
-        var executor = await StartObeyingAsync();
-        var hung = await RunningAsync(executor, Attempt("a", Noon));
+        var executor = await StartConnectedAsync();
+        var hung = await StartAttemptAsync(executor, Attempt("a", Noon));
         var times = Enumerable.Range(1, 3).Select(i => Noon.AddSeconds(i)).ToList();
-        await OrderAsync(executor, [.. times.Select(at => new Order.Arm(Attempt("a", at) with { StartBy = at.AddMinutes(1) }))]);
+        await SendOrdersAsync(executor, [.. times.Select(at => new Order.Arm(Attempt("a", at) with { StartBy = at.AddMinutes(1) }))]);
 
-        for (var i = 0; i < 3; i++) await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(30));
-        hung.End(RunEnd.Succeeded(0));
+        for (var i = 0; i < 3; i++) await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(30));
+        hung.Complete(RunEnd.Succeeded(0));
 
-        Assert.Equal(times[2], (await Runner.StartedAsync()).Run.Attempt.StartAt);
+        Assert.Equal(times[2], (await Runner.WaitForStartAsync()).Run.Attempt.StartAt);
         var skipped = (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.OfType<Report.Finished>().Where(r => r.Result.Outcome == Outcome.Skipped);
         Assert.Equal(times[..2], skipped.Select(r => r.Attempt.Execution.Due));
     }
@@ -80,17 +80,17 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         long limit = 1024;
         Settings = Settings with { MaxRunning = 1500, MaxRunningIsConfigured = true };
         MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866);
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
 
-        await OrderAsync(executor, [.. Enumerable.Range(0, 12).Select(i => new Order.Arm(Attempt($"j{i}", Noon)))]);
+        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 12).Select(i => new Order.Arm(Attempt($"j{i}", Noon)))]);
 
         Assert.Equal(
             "waiting for a free slot on n1, 10 of 10 in use; the open file limit of 1024 (LimitNOFILE, ulimit -n) allows no more slots",
-            (await ShowAsync(executor, "j11")).WaitReason);
+            (await GetAttemptsAsync(executor, "j11")).WaitReason);
         Volatile.Write(ref limit, 4096);
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(1));
-        Assert.Equal(1, (await ShowAsync(executor, "j11")).Running);
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
+        Assert.Equal(1, (await GetAttemptsAsync(executor, "j11")).Running);
     }
 
     [Theory]
@@ -99,6 +99,6 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public void Reads_the_soft_open_file_limit(string line, long? expected) =>
         Assert.Equal(expected, FileDescriptors.SoftLimit(["Max processes             63                63                processes", line]));
 
-    private static Task<NodeAttempts> ShowAsync(IActorRef executor, string job) =>
+    private static Task<NodeAttempts> GetAttemptsAsync(IActorRef executor, string job) =>
         executor.Ask<NodeAttempts>(new AskAttempts(0) { Job = JobId.Of(job) }, Patience);
 }

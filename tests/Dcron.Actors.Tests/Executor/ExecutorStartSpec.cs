@@ -13,30 +13,30 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Starts_an_attempt_exactly_at_its_due_time()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(10) - TimeSpan.FromMilliseconds(1));
-        await ConfirmAsync(executor);
-        Assert.Equal(0, Runner.Count);
+        await GrantLeaseAsync(executor);
+        Assert.Equal(0, Runner.StartedCount);
         await AdvanceAsync(executor, TimeSpan.FromMilliseconds(1));
 
-        Assert.Equal("a", (await Runner.StartedAsync()).Run.Attempt.Id.Execution.Job.Value);
-        Assert.Equal(Due, Assert.IsType<Report.Started>(await ReportAsync()).At);
+        Assert.Equal("a", (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value);
+        Assert.Equal(Due, Assert.IsType<Report.Started>(await ExpectReportAsync()).At);
     }
 
     [Fact]
     public async Task Starts_a_due_attempt_only_once_it_has_a_lease()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Due)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Due)));
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(12));
-        Assert.Equal(0, Runner.Count);
-        await ConfirmAsync(executor);
+        Assert.Equal(0, Runner.StartedCount);
+        await GrantLeaseAsync(executor);
 
-        await Runner.StartedAsync();
-        Assert.Equal(Due.AddSeconds(2), Assert.IsType<Report.Started>(await ReportAsync()).At);
+        await Runner.WaitForStartAsync();
+        Assert.Equal(Due.AddSeconds(2), Assert.IsType<Report.Started>(await ExpectReportAsync()).At);
     }
 
     [Fact]
@@ -46,10 +46,10 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         // The order arrives while the first attempt is starting.
         var counting = new CountingRunner(onFirst: () => executor.Tell(new OrderBatch(1, Self, 2, [new Order.Disarm(Attempt("j10499", Due).Id)]), Scheduler.Ref));
         Noop = counting;
-        executor = await StartObeyingAsync();
-        await OrderAsync(executor, [.. Enumerable.Range(0, 10_500).Select(i => new Order.Arm(Attempt($"j{i}", Due, new NoopWork())))]);
+        executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 10_500).Select(i => new Order.Arm(Attempt($"j{i}", Due, new NoopWork())))]);
         await AdvanceAsync(executor, TimeSpan.FromSeconds(10) - TimeSpan.FromMilliseconds(1));
-        await ConfirmAsync(executor);
+        await GrantLeaseAsync(executor);
 
         for (var i = 0; i < 3; i++) await AdvanceAsync(executor, TimeSpan.FromMilliseconds(1));
 
@@ -59,8 +59,8 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Sends_a_long_ledger_in_parts()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]);
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]);
 
         executor.Tell(new Hello(2, Self, Session: 12), Scheduler.Ref);
         var (first, second) = (await Scheduler.ExpectMsgAsync<LedgerReport>(), await Scheduler.ExpectMsgAsync<LedgerReport>());
@@ -72,52 +72,52 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Grants_no_lease_from_an_expired_confirmation()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)));
         var asked = await Directory.ExpectMsgAsync<PulseRequest>();
-        await AdvanceAsync(executor, Settings.Warrant);
+        await AdvanceAsync(executor, Settings.Lease);
 
         executor.Tell(new Pulse(1, Self, asked.Stamp));
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
-        Assert.Equal(0, Runner.Count);
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Ignores_confirmations_for_another_process_or_from_the_future()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)));
 
         executor.Tell(new Pulse(1, new Incarnation(8), BootClock.Milliseconds));
         executor.Tell(new Pulse(1, Self, BootClock.Milliseconds + 1));
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
-        Assert.Equal(0, Runner.Count);
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Starts_nothing_after_a_suspend_until_the_lease_is_renewed()
     {
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
-        BootClock.Suspend(Settings.Warrant);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
+        BootClock.Suspend(Settings.Lease);
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
-        Assert.Equal(0, Runner.Count);
-        await ConfirmAsync(executor);
+        Assert.Equal(0, Runner.StartedCount);
+        await GrantLeaseAsync(executor);
 
-        await Runner.StartedAsync();
+        await Runner.WaitForStartAsync();
     }
 
     [Fact]
     public async Task Requests_a_lease_every_second_and_reports_its_load()
     {
         MeasureOpenFiles = _ => null;
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         await Directory.ExpectMsgAsync<PulseRequest>();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Due)));
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Due)));
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
 
@@ -129,10 +129,10 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Reports_the_round_trip_time_to_a_scheduler_node()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var first = await Directory.ExpectMsgAsync<PulseRequest>();
         executor.Tell(new Pulse(1, Self, first.Stamp), Directory.Ref);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
 
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
 
@@ -144,18 +144,18 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Respects_max_running_and_starts_queued_attempts_in_due_order()
     {
         Settings = Settings with { MaxRunning = 1 };
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
-        await OrderAsync(executor, new Order.Arm(Attempt("c", Noon.AddSeconds(1))), new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("c", Noon.AddSeconds(1))), new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
 
         foreach (var job in new[] { "a", "b", "c" })
         {
-            await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(1));
-            var run = await Runner.StartedAsync();
+            await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
+            var run = await Runner.WaitForStartAsync();
             Assert.Equal(job, run.Run.Attempt.Id.Execution.Job.Value);
-            await SettledAsync(executor);
-            Assert.Equal(job[0] - 'a' + 1, Runner.Count);
-            run.End(RunEnd.Succeeded(0));
+            await WaitUntilIdleAsync(executor);
+            Assert.Equal(job[0] - 'a' + 1, Runner.StartedCount);
+            run.Complete(RunEnd.Succeeded(0));
         }
     }
 
@@ -163,50 +163,50 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Starts_the_next_attempt_as_soon_as_a_slot_is_free()
     {
         Settings = Settings with { MaxRunning = 1 };
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Noon)));
 
-        (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
+        (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
 
-        Assert.Equal("b", (await Runner.StartedAsync()).Run.Attempt.Id.Execution.Job.Value);
+        Assert.Equal("b", (await Runner.WaitForStartAsync()).Run.Attempt.Id.Execution.Job.Value);
     }
 
     [Fact]
     public async Task Starts_nothing_that_was_disarmed()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Due);
-        await OrderAsync(executor, new Order.Arm(attempt));
-        await OrderAsync(executor, new Order.Disarm(attempt.Id, 5));
-        Assert.Equal(new Report.Disarmed(attempt.Id, 5), await ReportAsync());
+        await SendOrdersAsync(executor, new Order.Arm(attempt));
+        await SendOrdersAsync(executor, new Order.Disarm(attempt.Id, 5));
+        Assert.Equal(new Report.Disarmed(attempt.Id, 5), await ExpectReportAsync());
 
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(10));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(0, Runner.Count);
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Fact]
     public async Task Refuses_to_disarm_a_started_attempt()
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         var attempt = Attempt("a", Noon);
-        await RunningAsync(executor, attempt);
+        await StartAttemptAsync(executor, attempt);
 
-        await OrderAsync(executor, new Order.Disarm(attempt.Id, 5));
+        await SendOrdersAsync(executor, new Order.Disarm(attempt.Id, 5));
 
-        Assert.Equal(new Report.DisarmRefused(attempt.Id), await ReportAsync());
+        Assert.Equal(new Report.DisarmRefused(attempt.Id), await ExpectReportAsync());
     }
 
     [Fact]
     public async Task Reports_only_the_result_of_work_that_finishes_synchronously()
     {
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
 
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon, new NoopWork())));
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon, new NoopWork())));
 
-        var result = await FinishedAsync();
+        var result = await ExpectResultAsync();
         Assert.Equal((Outcome.Succeeded, Noon), (result.Outcome, result.StartedAt));
     }
 
@@ -214,10 +214,10 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Work_that_finishes_synchronously_is_not_limited_by_max_running()
     {
         Settings = Settings with { MaxRunning = 1 };
-        var executor = await StartObeyingAsync();
-        await ConfirmAsync(executor);
+        var executor = await StartConnectedAsync();
+        await GrantLeaseAsync(executor);
 
-        await OrderAsync(executor, [.. Enumerable.Range(0, 10).Select(i => new Order.Arm(Attempt($"a{i}", Noon, new NoopWork())))]);
+        await SendOrdersAsync(executor, [.. Enumerable.Range(0, 10).Select(i => new Order.Arm(Attempt($"a{i}", Noon, new NoopWork())))]);
 
         var reports = (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports;
         Assert.Equal(10, reports.OfType<Report.Finished>().Count());

@@ -13,26 +13,26 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     [InlineData(-60)]
     public async Task The_stop_time_is_the_last_start_despite_clock_jumps(int seconds)
     {
-        var executor = await StartObeyingAsync();
+        var executor = await StartConnectedAsync();
         await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
-        await RunningAsync(executor, Attempt("a", Noon.AddSeconds(1)));
+        await StartAttemptAsync(executor, Attempt("a", Noon.AddSeconds(1)));
 
         Clock.Step(TimeSpan.FromSeconds(seconds));
 
-        Assert.Equal(Noon.AddSeconds(1), await StopTimeAsync(executor));
+        Assert.Equal(Noon.AddSeconds(1), await GetStopTimeAsync(executor));
     }
 
     [Fact]
     public async Task Nothing_starts_after_the_stop_time_was_reported()
     {
-        var executor = await StartObeyingAsync();
-        await OrderAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
-        Assert.Equal(Noon, await StopTimeAsync(executor));
+        var executor = await StartConnectedAsync();
+        await SendOrdersAsync(executor, new Order.Arm(Attempt("a", Noon.AddSeconds(1))));
+        Assert.Equal(Noon, await GetStopTimeAsync(executor));
 
-        await AdvanceConfirmedAsync(executor, TimeSpan.FromSeconds(1));
+        await AdvanceWithLeaseAsync(executor, TimeSpan.FromSeconds(1));
 
-        Assert.Equal(Noon, await StopTimeAsync(executor));
-        Assert.Equal(0, Runner.Count);
+        Assert.Equal(Noon, await GetStopTimeAsync(executor));
+        Assert.Equal(0, Runner.StartedCount);
     }
 
     [Fact]
@@ -43,5 +43,5 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
         Assert.Equal(notice, row.Read(row.Write(notice)));
     }
 
-    private static Task<DateTimeOffset> StopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience);
+    private static Task<DateTimeOffset> GetStopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience);
 }

@@ -18,25 +18,25 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
         var log = CreateTestProbe();
         Sys.EventStream.Subscribe(log, typeof(Warning));
         var executor = Start();
-        await HelloAsync(executor, 1, awaitsReturn: false);
-        await ConfirmAsync(executor);
+        await SendHelloAsync(executor, 1, awaitsReturn: false);
+        await GrantLeaseAsync(executor);
         await AdvanceAsync(executor, Second);
-        await NothingCameAsync(log);
+        await AssertNoMessageAsync(log);
 
         var profile = Reload();
         await AdvanceAsync(executor, Second);
         await AdvanceAsync(executor, Second);
 
         Assert.Contains("ignores reloaded tags", $"{(await log.ExpectMsgAsync<Warning>()).Message}", StringComparison.Ordinal);
-        await NothingCameAsync(log);
-        Assert.Equal(profile, (await HelloAsync(executor, 2, awaitsReturn: true)).Profile);
+        await AssertNoMessageAsync(log);
+        Assert.Equal(profile, (await SendHelloAsync(executor, 2, awaitsReturn: true)).Profile);
     }
 
     [Fact]
     public async Task Asks_a_current_scheduler_for_a_new_session()
     {
         var executor = Start();
-        await HelloAsync(executor, 1, awaitsReturn: true);
+        await SendHelloAsync(executor, 1, awaitsReturn: true);
 
         Reload();
         await AdvanceAsync(executor, Second);
@@ -48,7 +48,7 @@ public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(ou
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
         var profile = new NodeProfile(1, none.Add("dc", "us"), none);
-        ReloadedSettings.Of(Sys).Profile.Set(profile);
+        ReloadedSettings.For(Sys).Profile.Set(profile);
         return profile;
     }
 }

@@ -20,7 +20,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Executor;
 
 /// <summary>One executor with fake clocks and scripted work, and probes for the scheduler, the node directory and the history.</summary>
-public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off", "executor", output)
+public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = WARNING\nakka.loggers = []\nakka.log-dead-letters = off", "executor", output)
 {
     private protected static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private protected static readonly DateTimeOffset Due = Noon.AddSeconds(10);
@@ -55,14 +55,14 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     }
 
     /// <summary>Starts an executor that is connected to the scheduler of term 1, but has no lease yet.</summary>
-    private protected async Task<IActorRef> StartObeyingAsync()
+    private protected async Task<IActorRef> StartConnectedAsync()
     {
         var executor = Start();
-        await HelloAsync(executor, 1);
+        await SendHelloAsync(executor, 1);
         return executor;
     }
 
-    private protected async Task<LedgerReport> HelloAsync(IActorRef executor, long term, bool awaitsReturn = false)
+    private protected async Task<LedgerReport> SendHelloAsync(IActorRef executor, long term, bool awaitsReturn = false)
     {
         batches = 0;
         executor.Tell(new Hello(term, Self, Session: 11) { AwaitsReturn = awaitsReturn }, Scheduler.Ref);
@@ -70,13 +70,13 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     }
 
     /// <summary>Grants the execution lease for one lease period from now.</summary>
-    private protected async Task ConfirmAsync(IActorRef executor)
+    private protected async Task GrantLeaseAsync(IActorRef executor)
     {
         executor.Tell(new Pulse(1, Self, BootClock.Milliseconds));
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
     }
 
-    private protected async Task OrderAsync(IActorRef executor, params Order[] orders)
+    private protected async Task SendOrdersAsync(IActorRef executor, params Order[] orders)
     {
         executor.Tell(new OrderBatch(1, Self, ++batches, [.. orders]), Scheduler.Ref);
         Assert.Equal(new OrdersTaken(1, Self, batches), await Scheduler.ExpectMsgAsync<OrdersTaken>());
@@ -85,40 +85,40 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     private protected async Task AdvanceAsync(IActorRef executor, TimeSpan by)
     {
         // Let the executor set its timer first. A timer that is set during the jump would be based on the old time.
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
         Clock.Advance(by);
-        await SettledAsync(executor);
+        await WaitUntilIdleAsync(executor);
     }
 
     /// <summary>Advances the clock and renews the lease just before the end, so that it is valid afterwards.</summary>
-    private protected async Task AdvanceConfirmedAsync(IActorRef executor, TimeSpan by)
+    private protected async Task AdvanceWithLeaseAsync(IActorRef executor, TimeSpan by)
     {
         await AdvanceAsync(executor, by - TimeSpan.FromMilliseconds(1));
-        await ConfirmAsync(executor);
+        await GrantLeaseAsync(executor);
         await AdvanceAsync(executor, TimeSpan.FromMilliseconds(1));
     }
 
     /// <summary>Starts one attempt that is due now.</summary>
-    private protected async Task<ScriptedRun> RunningAsync(IActorRef executor, ArmedAttempt attempt)
+    private protected async Task<ScriptedRun> StartAttemptAsync(IActorRef executor, ArmedAttempt attempt)
     {
-        await ConfirmAsync(executor);
-        await OrderAsync(executor, new Order.Arm(attempt));
-        var run = await Runner.StartedAsync();
-        Assert.Equal(attempt.Id, Assert.IsType<Report.Started>(await ReportAsync()).Attempt);
+        await GrantLeaseAsync(executor);
+        await SendOrdersAsync(executor, new Order.Arm(attempt));
+        var run = await Runner.WaitForStartAsync();
+        Assert.Equal(attempt.Id, Assert.IsType<Report.Started>(await ExpectReportAsync()).Attempt);
         return run;
     }
 
     /// <summary>Expects the next batch to contain exactly one report.</summary>
-    private protected async Task<Report> ReportAsync() => Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports);
+    private protected async Task<Report> ExpectReportAsync() => Assert.Single((await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports);
 
-    private protected async Task<AttemptResult> FinishedAsync() => Assert.IsType<Report.Finished>(await ReportAsync()).Result;
+    private protected async Task<AttemptResult> ExpectResultAsync() => Assert.IsType<Report.Finished>(await ExpectReportAsync()).Result;
 
-    private protected static async Task SettledAsync(IActorRef executor)
+    private protected static async Task WaitUntilIdleAsync(IActorRef executor)
     {
         for (var i = 0; i < 3; i++) await executor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
-    private protected static async Task NothingCameAsync(TestProbe probe)
+    private protected static async Task AssertNoMessageAsync(TestProbe probe)
     {
         var fence = new object();
         probe.Ref.Tell(fence);
@@ -133,7 +133,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     {
         public IReadOnlyList<ICanTell> Directories() => DirectoryList;
 
-        public IReadOnlyList<ICanTell> Confirmers() => DirectoryList;
+        public IReadOnlyList<ICanTell> LeaseConfirmers() => DirectoryList;
 
         public IReadOnlyList<ICanTell> Histories() => HistoryList;
 
@@ -141,20 +141,20 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
         public ICanTell? Executor(string node) => null;
 
-        public ICanTell? OutputDesk(string node) => null;
+        public ICanTell? OutputReader(string node) => null;
     }
 }
 
 /// <summary>A clock whose wall time can jump, as after a manual or NTP adjustment. Timers and timestamps are unaffected.</summary>
 internal sealed class SteppedClock(DateTimeOffset now) : FakeTimeProvider(now)
 {
-    private long off;
+    private long offsetTicks;
 
-    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Volatile.Read(ref off));
+    public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddTicks(Volatile.Read(ref offsetTicks));
 
-    public override long GetTimestamp() => base.GetTimestamp() - Volatile.Read(ref off);
+    public override long GetTimestamp() => base.GetTimestamp() - Volatile.Read(ref offsetTicks);
 
-    public void Step(TimeSpan by) => Interlocked.Add(ref off, by.Ticks);
+    public void Step(TimeSpan by) => Interlocked.Add(ref offsetTicks, by.Ticks);
 }
 
 /// <summary>Follows the test's timers, and also advances during a simulated suspend.</summary>

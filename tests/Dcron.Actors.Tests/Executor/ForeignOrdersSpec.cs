@@ -16,7 +16,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Executor;
 
 /// <summary>Orders and results of another process of a node are ignored, and logged without secrets.</summary>
-public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "foreign", output)
+public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "foreign", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly Incarnation Old = new(0xa1);
@@ -70,7 +70,7 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
     {
         public IReadOnlyList<ICanTell> Directories() => [];
 
-        public IReadOnlyList<ICanTell> Confirmers() => [];
+        public IReadOnlyList<ICanTell> LeaseConfirmers() => [];
 
         public IReadOnlyList<ICanTell> Histories() => [];
 
@@ -78,6 +78,6 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
 
         public ICanTell? Executor(string node) => null;
 
-        public ICanTell? OutputDesk(string node) => null;
+        public ICanTell? OutputReader(string node) => null;
     }
 }

@@ -11,22 +11,22 @@ using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Executor;
 
-public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
+public sealed class OutputCopierSpec() : TestKit(LongTimeouts.Settings)
 {
-    private const string File = "backup.20261124T070000Z.n1.2.log";
+    private const string LogFileName = "backup.20261124T070000Z.n1.2.log";
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron").FullName;
 
     protected override void AfterAll()
     {
         base.AfterAll();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
     [Fact]
     public async Task Leaves_the_result_unchanged_without_copy_destinations()
     {
-        var ended = Ended("hallo");
+        var ended = CreateResult("hallo");
         Assert.Equal(ended, await CopyAsync(ended));
     }
 
@@ -35,20 +35,20 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     [InlineData(false, "<path>")]
     public async Task Creates_the_directory_and_writes_one_file_per_attempt(bool inHistory, string kept)
     {
-        var logs = Path.Combine(folder, "a", "b");
-        var ended = await CopyAsync(Ended("hallo ü", new OutputCopy(OutputPlace.File, logs, inHistory)));
+        var logs = Path.Combine(directory, "a", "b");
+        var ended = await CopyAsync(CreateResult("hallo ü", new OutputCopy(OutputPlace.File, logs, inHistory)));
 
-        Assert.Equal("hallo ü", await System.IO.File.ReadAllTextAsync(Path.Combine(logs, File)));
-        Assert.Equal(kept.Replace("<path>", Path.Combine(logs, File), StringComparison.Ordinal), ended.Output.ToText());
+        Assert.Equal("hallo ü", await System.IO.File.ReadAllTextAsync(Path.Combine(logs, LogFileName)));
+        Assert.Equal(kept.Replace("<path>", Path.Combine(logs, LogFileName), StringComparison.Ordinal), ended.Output.ToText());
     }
 
     [Fact]
     public async Task Writes_only_the_HTTP_response_body_when_configured()
     {
-        var copy = new OutputCopy(OutputPlace.File, folder) { BodyOnly = true };
-        var ended = await CopyAsync(Ended("HTTP/1.1 200 OK\n\nwell", copy) with { ExitCode = 200 });
+        var copy = new OutputCopy(OutputPlace.File, directory) { BodyOnly = true };
+        var ended = await CopyAsync(CreateResult("HTTP/1.1 200 OK\n\nwell", copy) with { ExitCode = 200 });
 
-        Assert.Equal("well", await System.IO.File.ReadAllTextAsync(Path.Combine(folder, File)));
+        Assert.Equal("well", await System.IO.File.ReadAllTextAsync(Path.Combine(directory, LogFileName)));
         Assert.Equal("HTTP/1.1 200 OK\n\nwell", ended.Output.ToText());
     }
 
@@ -57,8 +57,8 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such sockets.");
         using var service = new Socket(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
-        service.Bind(new UnixDomainSocketEndPoint(Path.Combine(folder, "log")));
-        var ended = await CopyAsync(Ended("one\r\n\ntwo\n", new OutputCopy(OutputPlace.Syslog, null, InHistory: false)));
+        service.Bind(new UnixDomainSocketEndPoint(Path.Combine(directory, "log")));
+        var ended = await CopyAsync(CreateResult("one\r\n\ntwo\n", new OutputCopy(OutputPlace.Syslog, null, InHistory: false)));
 
         Assert.Equal([$"<78>dcron[{Environment.ProcessId}]: backup: one", $"<78>dcron[{Environment.ProcessId}]: backup: two"], [Receive(service), Receive(service)]);
         Assert.Equal("Output in syslog", ended.Output.ToText());
@@ -68,17 +68,17 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     public async Task Writes_to_the_node_log_at_a_level_matching_the_outcome()
     {
         var copy = new OutputCopy(OutputPlace.Log, null, InHistory: false);
-        await EventFilter.Info(contains: "hallo").ExpectOneAsync(() => CopyAsync(Ended("hallo", copy)));
-        await EventFilter.Warning(contains: "ended as Failed").ExpectOneAsync(() => CopyAsync(Ended("hallo", copy) with { Outcome = Outcome.Failed }));
+        await EventFilter.Info(contains: "hallo").ExpectOneAsync(() => CopyAsync(CreateResult("hallo", copy)));
+        await EventFilter.Warning(contains: "ended as Failed").ExpectOneAsync(() => CopyAsync(CreateResult("hallo", copy) with { Outcome = Outcome.Failed }));
     }
 
     [Fact]
     public async Task Keeps_the_output_in_the_history_with_the_reason_when_copying_fails()
     {
-        await System.IO.File.WriteAllTextAsync(Path.Combine(folder, "taken"), "");
-        var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false), new OutputCopy(OutputPlace.File, Path.Combine(folder, "taken"), InHistory: false)));
+        await System.IO.File.WriteAllTextAsync(Path.Combine(directory, "taken"), "");
+        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false), new OutputCopy(OutputPlace.File, Path.Combine(directory, "taken"), InHistory: false)));
 
-        Assert.StartsWith($"hallo\n[not copied to a file in {Path.Combine(folder, "taken")}: ", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith($"hallo\n[not copied to a file in {Path.Combine(directory, "taken")}: ", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     {
         Sys.EventStream.SetLogLevel(LogLevel.ErrorLevel);
         var quiet = Logging.GetLogger(Sys.EventStream, this); // a logger keeps its initial level
-        var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)), quiet);
+        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)), quiet);
 
         Assert.StartsWith("hallo\n[not copied to the node's log: it is filtered out by dcron.log.level", ended.Output.ToText(), StringComparison.Ordinal);
     }
@@ -94,18 +94,18 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     [Fact]
     public async Task Does_not_wait_for_copies_during_shutdown()
     {
-        var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.File, folder, InHistory: false)), hurry: new CancellationToken(canceled: true));
+        var ended = await CopyAsync(CreateResult("hallo", new OutputCopy(OutputPlace.File, directory, InHistory: false)), shutdown: new CancellationToken(canceled: true));
 
         Assert.EndsWith(": the node is shutting down]\n", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
-    private Task<WorkEnded> CopyAsync(WorkEnded ended, ILoggingAdapter? log = null, CancellationToken hurry = default) =>
-        new OutputCopier(log ?? Sys.Log, TimeProvider.System, new SystemLog(Path.Combine(folder, "log")))
-            .CopyAsync(ended, NodeRules.Default.Allow, hurry).AsTask().WaitAsync(Patience, TimeProvider.System);
+    private Task<WorkEnded> CopyAsync(WorkEnded ended, ILoggingAdapter? log = null, CancellationToken shutdown = default) =>
+        new OutputCopier(log ?? Sys.Log, TimeProvider.System, new SystemLog(Path.Combine(directory, "log")))
+            .CopyAsync(ended, NodeRules.Default.Allow, shutdown).AsTask().WaitAsync(Patience, TimeProvider.System);
 
-    private static WorkEnded Ended(string output, params OutputCopy[] copies)
+    private static WorkEnded CreateResult(string output, params OutputCopy[] copies)
     {
-        var run = Runs.Of(new NoopWork());
+        var run = Runs.Create(new NoopWork());
         run.Output.Append(output);
         return new WorkEnded(run.Attempt with { CopyOutput = [.. copies] }, Outcome.Succeeded, 0, "", run.Attempt.StartAt, run.Output);
     }

@@ -9,7 +9,7 @@ public sealed class RoundTripsSpec
     private static readonly Address One = new("akka.tcp", "dcron", "n1", 4053);
     private static readonly Address Other = new("akka.tcp", "dcron", "n2", 4053);
 
-    private readonly SetClock clock = new() { Milliseconds = 10_000 };
+    private readonly ManualClock clock = new() { Milliseconds = 10_000 };
     private readonly RoundTrips trips;
 
     public RoundTripsSpec() => trips = new RoundTrips(clock);
@@ -17,25 +17,25 @@ public sealed class RoundTripsSpec
     [Fact]
     public void Has_no_round_trip_time_for_a_node_that_never_replied()
     {
-        trips.Note(Other, 9_990);
+        trips.Record(Other, 9_990);
         Assert.Null(trips.ShortestTo(One));
     }
 
     [Fact]
     public void Returns_the_shortest_recent_round_trip_rounded_up()
     {
-        trips.Note(One, 9_700);
-        trips.Note(One, 9_998);
-        trips.Note(One, 9_900);
+        trips.Record(One, 9_700);
+        trips.Record(One, 9_998);
+        trips.Record(One, 9_900);
         Assert.Equal(TimeSpan.FromMilliseconds(3), trips.ShortestTo(One));
     }
 
     [Fact]
     public void Forgets_samples_older_than_the_measurement_window()
     {
-        trips.Note(One, 9_998);
+        trips.Record(One, 9_998);
         clock.Milliseconds = 12_000;
-        trips.Note(One, 11_980);
+        trips.Record(One, 11_980);
         clock.Milliseconds = 9_998 + 4_499;
         Assert.Equal(TimeSpan.FromMilliseconds(3), trips.ShortestTo(One));
         clock.Milliseconds++;
@@ -49,11 +49,11 @@ public sealed class RoundTripsSpec
     [InlineData(10_001)]
     public void Ignores_replies_that_are_too_old_or_from_the_future(long asked)
     {
-        trips.Note(One, asked);
+        trips.Record(One, asked);
         Assert.Null(trips.ShortestTo(One));
     }
 
-    private sealed class SetClock : IBootClock
+    private sealed class ManualClock : IBootClock
     {
         public long Milliseconds { get; set; }
     }

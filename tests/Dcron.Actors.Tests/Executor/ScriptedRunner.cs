@@ -12,17 +12,17 @@ internal sealed class ScriptedRunner(string kind = "shell") : IWorkRunner
 
     public string Kind => kind;
 
-    public int Count => Volatile.Read(ref count);
+    public int StartedCount => Volatile.Read(ref count);
 
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var scripted = new ScriptedRun(run, stop);
         Interlocked.Increment(ref count);
         started.Writer.TryWrite(scripted);
-        return await scripted.Ending;
+        return await scripted.Completion;
     }
 
-    public Task<ScriptedRun> StartedAsync() => started.Reader.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
+    public Task<ScriptedRun> WaitForStartAsync() => started.Reader.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
 }
 
 internal sealed class ScriptedRun
@@ -41,9 +41,9 @@ internal sealed class ScriptedRun
 
     public Func<bool> IsStopped { get; }
 
-    public Task<RunEnd> Ending => ending.Task;
+    public Task<RunEnd> Completion => ending.Task;
 
-    public void End(RunEnd end) => ending.TrySetResult(end);
+    public void Complete(RunEnd end) => ending.TrySetResult(end);
 
-    public Task StoppedAsync() => stopped.Task.WaitAsync(Patience, TimeProvider.System);
+    public Task WaitForStopRequestAsync() => stopped.Task.WaitAsync(Patience, TimeProvider.System);
 }

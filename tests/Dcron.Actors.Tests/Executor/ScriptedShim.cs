@@ -24,7 +24,7 @@ internal sealed class ScriptedShim
         Detached = Task.Factory.StartNew(
             () =>
             {
-                using (listener) Serve(ShimChannel.Over(listener.Accept()), owner, commands);
+                using (listener) Serve(ShimChannel.FromSocket(listener.Accept()), owner, commands);
             },
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
     }

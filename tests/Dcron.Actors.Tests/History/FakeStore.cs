@@ -19,15 +19,15 @@ internal sealed class FakeStore : IExecutionStore
 
     public ConcurrentQueue<Exception> FailingOpens { get; } = new();
 
-    public int Opens;
+    public int OpenCount;
 
     public HistoryEviction? LastEviction { get; set; }
 
     /// <summary>Supplies the result of every read.</summary>
-    public Func<RecordedExecution?> Found { get; set; } = () => null;
+    public Func<RecordedExecution?> ReadResult { get; set; } = () => null;
 
-    /// <summary>Supplies the task that <see cref="TidyAsync"/> returns.</summary>
-    public Func<Task> Tidying { get; set; } = () => Task.CompletedTask;
+    /// <summary>Supplies the task that <see cref="RunMaintenanceAsync"/> returns.</summary>
+    public Func<Task> OnTidy { get; set; } = () => Task.CompletedTask;
 
     /// <summary>If set, trimming by job fails with this message.</summary>
     public string? TrimFault { get; set; }
@@ -45,7 +45,7 @@ internal sealed class FakeStore : IExecutionStore
 
     public Task InitializeAsync(CancellationToken cancel)
     {
-        Interlocked.Increment(ref Opens);
+        Interlocked.Increment(ref OpenCount);
         return FailingOpens.TryDequeue(out var failure) ? Task.FromException(failure) : Task.CompletedTask;
     }
 
@@ -53,33 +53,33 @@ internal sealed class FakeStore : IExecutionStore
     {
         var write = new Write([.. attempts], [.. skips]);
         writes.Writer.TryWrite(write);
-        return write.Ends.Task;
+        return write.Completion.Task;
     }
 
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel) =>
-        Task.FromResult(new Page<RecordedExecution>(Found() is { } found ? [found] : [], $"{cursor}+{limit}"));
+        Task.FromResult(new Page<RecordedExecution>(ReadResult() is { } found ? [found] : [], $"{cursor}+{limit}"));
 
     public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) =>
-        Task.FromResult(new Page<RecordedExecution>(Found() is { } found && query.Matches(found) ? [found] : [], $"{cursor}+{limit}"));
+        Task.FromResult(new Page<RecordedExecution>(ReadResult() is { } found && query.Matches(found) ? [found] : [], $"{cursor}+{limit}"));
 
     public Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
     {
         var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
-        if (Found() is { } found) chart.Add(found);
+        if (ReadResult() is { } found) chart.Add(found);
         return Task.FromResult(chart.Build());
     }
 
     public Task<ImmutableArray<JobSummary>> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
     {
         var summary = new SummaryBuilder(after, through);
-        if (Found() is { } found) summary.Add(found);
+        if (ReadResult() is { } found) summary.Add(found);
         return Task.FromResult(summary.Build());
     }
 
-    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => Task.FromResult(Found());
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => Task.FromResult(ReadResult());
 
     public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        Task.FromResult(new RecordedRange(Found() is { } found ? [found] : [], []));
+        Task.FromResult(new RecordedRange(ReadResult() is { } found ? [found] : [], []));
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
     {
@@ -95,12 +95,12 @@ internal sealed class FakeStore : IExecutionStore
         return fault is null ? Task.FromResult(0) : throw new IOException(fault);
     }
 
-    public Task TidyAsync(CancellationToken cancel) => Tidying();
+    public Task RunMaintenanceAsync(CancellationToken cancel) => OnTidy();
 
     private static Task<T> NextAsync<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 
     internal sealed record Write(AttemptRecord[] Attempts, SkipRecord[] Skips)
     {
-        public TaskCompletionSource Ends { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Completion { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
     }
 }

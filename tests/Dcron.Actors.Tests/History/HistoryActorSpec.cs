@@ -25,7 +25,7 @@ public sealed class HistoryActorSpec : TestKit
     private int failures;
 
     public HistoryActorSpec()
-        : base(Patient.Settings + "akka.loglevel = WARNING")
+        : base(LongTimeouts.Settings + "akka.loglevel = WARNING")
     {
         sender = CreateTestProbe();
         history = Sys.ActorOf(Props.Create(() => new HistoryActor(store, clock, TimeSpan.FromDays(90))), "history");
@@ -34,12 +34,12 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Acknowledges_a_batch_only_once_it_is_durable()
     {
-        Record(1, Attempt(0));
+        SendRecords(1, Attempt(0));
         var write = await store.NextWriteAsync();
-        Assert.Equal(1, (await HealthAsync()).Waiting);
+        Assert.Equal(1, (await GetHealthAsync()).Waiting);
         Assert.False(sender.HasMessages);
 
-        write.Ends.SetResult();
+        write.Completion.SetResult();
 
         Assert.Equal(new AttemptsRecorded(Node, 1), await ExpectAsync<AttemptsRecorded>());
         Assert.Equal([Attempt(0)], write.Attempts);
@@ -48,18 +48,18 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Combines_batches_that_arrive_during_a_write()
     {
-        Record(1, Attempt(0));
+        SendRecords(1, Attempt(0));
         var first = await store.NextWriteAsync();
-        Record(2, Attempt(1));
-        Record(3, Attempt(2));
+        SendRecords(2, Attempt(1));
+        SendRecords(3, Attempt(2));
         history.Tell(new RecordFromScheduler(9, [Attempt(3)], [Skip(3)]), sender);
-        await HealthAsync();
-        first.Ends.SetResult();
+        await GetHealthAsync();
+        first.Completion.SetResult();
 
         var second = await store.NextWriteAsync();
         Assert.Equal([Attempt(1), Attempt(2), Attempt(3)], second.Attempts);
         Assert.Equal([Skip(3)], second.Skips);
-        second.Ends.SetResult();
+        second.Completion.SetResult();
 
         for (var number = 1; number <= 3; number++) Assert.Equal(number, (await ExpectAsync<AttemptsRecorded>()).Number);
         Assert.Equal(new SchedulerRecorded(9), await ExpectAsync<SchedulerRecorded>());
@@ -68,43 +68,43 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Retries_a_failed_write_with_backoff_and_no_early_acknowledgement()
     {
-        Record(1, Attempt(0), Attempt(1));
+        SendRecords(1, Attempt(0), Attempt(1));
         foreach (var seconds in new[] { 1, 2, 4, 8, 16, 30, 30 })
         {
-            await FailAsync(await store.NextWriteAsync(), "the disk is full");
+            await FailWriteAsync(await store.NextWriteAsync(), "the disk is full");
             clock.Advance(TimeSpan.FromSeconds(seconds - 0.5));
-            await HealthAsync();
+            await GetHealthAsync();
             Assert.False(store.HasWrites);
             clock.Advance(TimeSpan.FromSeconds(0.5));
         }
 
         var last = await store.NextWriteAsync();
         Assert.Equal([Attempt(0), Attempt(1)], last.Attempts);
-        Assert.Equal("the disk is full", (await HealthAsync()).Failing);
+        Assert.Equal("the disk is full", (await GetHealthAsync()).Failing);
         Assert.False(sender.HasMessages);
-        Assert.Equal(8, store.Opens);
-        last.Ends.SetResult();
+        Assert.Equal(8, store.OpenCount);
+        last.Completion.SetResult();
 
         await ExpectAsync<AttemptsRecorded>();
-        Assert.Null((await HealthAsync()).Failing);
+        Assert.Null((await GetHealthAsync()).Failing);
     }
 
     [Fact]
     public async Task Writes_once_an_unavailable_store_can_be_opened()
     {
-        var away = new FakeStore();
-        for (var i = 0; i < 2; i++) away.FailingOpens.Enqueue(new IOException("server down"));
-        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(away, clock, TimeSpan.Zero)));
+        var unavailable = new FakeStore();
+        for (var i = 0; i < 2; i++) unavailable.FailingOpens.Enqueue(new IOException("server down"));
+        var late = Sys.ActorOf(Props.Create(() => new HistoryActor(unavailable, clock, TimeSpan.Zero)));
         late.Tell(new RecordAttempts(Node, 1, [Attempt(0)]), sender);
         await AwaitFailingAsync(late, "server down");
         late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
         Assert.Equal(new HistoryFailed("server down"), await ExpectAsync<HistoryFailed>());
 
         clock.Advance(TimeSpan.FromSeconds(1));
-        await AwaitFailingAsync(late, "server down", waitFor: 2);
+        await AwaitFailingAsync(late, "server down", minFailures: 2);
         clock.Advance(TimeSpan.FromSeconds(2));
 
-        (await away.NextWriteAsync()).Ends.SetResult();
+        (await unavailable.NextWriteAsync()).Completion.SetResult();
         await ExpectAsync<AttemptsRecorded>();
         late.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
         Assert.Null((await ExpectAsync<ExecutionFound>()).Execution);
@@ -123,32 +123,32 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Deduplicates_a_resent_batch()
     {
-        Record(1, Attempt(0));
+        SendRecords(1, Attempt(0));
         var first = await store.NextWriteAsync();
-        Record(1, Attempt(0));
-        Record(2, Attempt(1));
-        Record(2, Attempt(1));
-        Assert.Equal(2, (await HealthAsync()).Waiting);
-        first.Ends.SetResult();
+        SendRecords(1, Attempt(0));
+        SendRecords(2, Attempt(1));
+        SendRecords(2, Attempt(1));
+        Assert.Equal(2, (await GetHealthAsync()).Waiting);
+        first.Completion.SetResult();
         var second = await store.NextWriteAsync();
         Assert.Single(second.Attempts);
-        second.Ends.SetResult();
+        second.Completion.SetResult();
         Assert.Equal(1, (await ExpectAsync<AttemptsRecorded>()).Number);
         Assert.Equal(2, (await ExpectAsync<AttemptsRecorded>()).Number);
-        Assert.Equal(0, (await HealthAsync()).Waiting);
+        Assert.Equal(0, (await GetHealthAsync()).Waiting);
         Assert.False(sender.HasMessages);
     }
 
     [Fact]
     public async Task Writes_the_most_complete_of_several_records_for_one_attempt()
     {
-        Record(1, Attempt(9));
+        SendRecords(1, Attempt(9));
         var first = await store.NextWriteAsync();
-        Record(2, Attempt(0, outcome: Outcome.Lost, output: ""));
-        Record(3, Attempt(0));
-        Record(4, Attempt(0, output: ""));
-        await HealthAsync();
-        first.Ends.SetResult();
+        SendRecords(2, Attempt(0, outcome: Outcome.Lost, output: ""));
+        SendRecords(3, Attempt(0));
+        SendRecords(4, Attempt(0, output: ""));
+        await GetHealthAsync();
+        first.Completion.SetResult();
         var second = await store.NextWriteAsync();
         Assert.Equal([Attempt(0)], second.Attempts);
     }
@@ -156,24 +156,24 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task A_record_that_the_store_rejects_does_not_block_the_others()
     {
-        Record(1, Attempt(0), Attempt(1, output: "too large"), Attempt(2));
+        SendRecords(1, Attempt(0), Attempt(1, output: "too large"), Attempt(2));
         var written = new List<AttemptRecord>();
         while (written.Count < 3)
         {
             var write = await store.NextWriteAsync();
             if (Array.Exists(write.Attempts, a => a.Output == "too large"))
             {
-                write.Ends.SetException(new RecordRefusedException("No room.", new IOException()));
+                write.Completion.SetException(new RecordRefusedException("No room.", new IOException()));
                 continue;
             }
 
             written.AddRange(write.Attempts);
-            write.Ends.SetResult();
+            write.Completion.SetResult();
         }
 
         await ExpectAsync<AttemptsRecorded>();
         Assert.Equal([("done", 0), ("", 9), ("done", 0)], written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.OutputCut)));
-        var health = await HealthAsync();
+        var health = await GetHealthAsync();
         Assert.Equal((null, 1L), (health.Failing, health.Refused));
         Assert.EndsWith("was recorded in the history without its output. No room.", health.LatestRefusal, StringComparison.Ordinal);
     }
@@ -182,8 +182,8 @@ public sealed class HistoryActorSpec : TestKit
     public async Task Answers_queries_while_a_write_is_in_flight()
     {
         var found = new RecordedExecution(Attempt(0).Id.Execution, [Attempt(0)]);
-        store.Found = () => found;
-        Record(1, Attempt(0));
+        store.ReadResult = () => found;
+        SendRecords(1, Attempt(0));
         await store.NextWriteAsync();
 
         history.Tell(new FindExecution(found.Id), sender);
@@ -201,7 +201,7 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Reports_why_a_query_failed()
     {
-        store.Found = () => throw new IOException("the server is down");
+        store.ReadResult = () => throw new IOException("the server is down");
         history.Tell(new FindExecution(Attempt(0).Id.Execution), sender);
         Assert.Equal(new HistoryFailed("the server is down"), await ExpectAsync<HistoryFailed>());
         history.Tell(new ListExecutions(Backup, null, 5), sender);
@@ -211,8 +211,8 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Trims_active_jobs_and_expired_records_every_minute()
     {
-        Record(1, Attempt(0, keep: new HistoryPolicy(5, null)), Attempt(1, keep: new HistoryPolicy(6, null)));
-        (await store.NextWriteAsync()).Ends.SetResult();
+        SendRecords(1, Attempt(0, keep: new HistoryPolicy(5, null)), Attempt(1, keep: new HistoryPolicy(6, null)));
+        (await store.NextWriteAsync()).Completion.SetResult();
         await ExpectAsync<AttemptsRecorded>();
 
         clock.Advance(TimeSpan.FromMinutes(1));
@@ -227,13 +227,13 @@ public sealed class HistoryActorSpec : TestKit
     public async Task Periodic_cleanup_does_not_block_writes()
     {
         var (began, ends) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
-        store.Tidying = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
-        await HealthAsync();
+        store.OnTidy = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
+        await GetHealthAsync();
         clock.Advance(TimeSpan.FromMinutes(1));
         await began.Task.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 
-        Record(1, Attempt(0));
-        (await store.NextWriteAsync()).Ends.SetResult();
+        SendRecords(1, Attempt(0));
+        (await store.NextWriteAsync()).Completion.SetResult();
 
         await ExpectAsync<AttemptsRecorded>();
         ends.SetResult();
@@ -243,13 +243,13 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Reports_for_a_day_that_the_size_limit_removed_history()
     {
-        Assert.Equal("", (await HealthAsync()).Eviction);
+        Assert.Equal("", (await GetHealthAsync()).Eviction);
 
-        store.LastEviction = new HistoryEviction(clock.GetUtcNow().AddHours(-23), HistoryLimit.InEtcd(1), "older output or runs of chatty");
-        Assert.Contains("dcron.history.etcd.max-size, and older output or runs of chatty were", (await HealthAsync()).Eviction, StringComparison.Ordinal);
+        store.LastEviction = new HistoryEviction(clock.GetUtcNow().AddHours(-23), HistoryLimit.ForEtcd(1), "older output or runs of chatty");
+        Assert.Contains("dcron.history.etcd.max-size, and older output or runs of chatty were", (await GetHealthAsync()).Eviction, StringComparison.Ordinal);
 
         store.LastEviction = store.LastEviction with { At = clock.GetUtcNow().AddHours(-25) };
-        Assert.Equal("", (await HealthAsync()).Eviction);
+        Assert.Equal("", (await GetHealthAsync()).Eviction);
     }
 
     [Fact]
@@ -264,22 +264,22 @@ public sealed class HistoryActorSpec : TestKit
         Assert.False(await asking);
     }
 
-    private void Record(long number, params AttemptRecord[] attempts) => history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);
+    private void SendRecords(long number, params AttemptRecord[] attempts) => history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);
 
-    private async Task FailAsync(FakeStore.Write write, string reason)
+    private async Task FailWriteAsync(FakeStore.Write write, string reason)
     {
-        write.Ends.SetException(new IOException(reason));
-        await AwaitFailingAsync(history, reason, waitFor: ++failures);
+        write.Completion.SetException(new IOException(reason));
+        await AwaitFailingAsync(history, reason, minFailures: ++failures);
     }
 
-    private async Task AwaitFailingAsync(IActorRef actor, string reason, int waitFor = 1) => await AwaitAssertAsync(async () =>
+    private async Task AwaitFailingAsync(IActorRef actor, string reason, int minFailures = 1) => await AwaitAssertAsync(async () =>
     {
         var health = await actor.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
         Assert.Equal(reason, health.Failing);
-        Assert.True(health.Failures >= waitFor);
+        Assert.True(health.Failures >= minFailures);
     }, TimeSpan.FromSeconds(30));
 
-    private Task<HistoryHealth> HealthAsync() => history.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
+    private Task<HistoryHealth> GetHealthAsync() => history.Ask<HistoryHealth>(AskHistoryHealth.Instance, TimeSpan.FromSeconds(30));
 
     private async Task<T> ExpectAsync<T>() => await sender.ExpectMsgAsync<T>(TimeSpan.FromSeconds(30));
 }

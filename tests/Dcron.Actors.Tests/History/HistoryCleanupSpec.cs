@@ -9,7 +9,7 @@ using static Dcron.Actors.Tests.History.HistoryRecords;
 
 namespace Dcron.Actors.Tests.History;
 
-public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.loglevel = ERROR")
+public sealed class HistoryCleanupSpec() : TestKit(LongTimeouts.Settings + "akka.loglevel = ERROR")
 {
     private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
 
@@ -19,18 +19,18 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
     [Fact]
     public async Task A_failure_to_free_space_is_reported_from_startup_until_it_succeeds()
     {
-        store.Tidying = () => throw new IOException("No room.");
+        store.OnTidy = () => throw new IOException("No room.");
         var history = await StartAsync();
-        await WarnsAsync(history, Warning(Noon, "No room."));
+        await AwaitWarningAsync(history, ExpectedWarning(Noon, "No room."));
 
-        store.Tidying = () => throw new IOException("Still no room.");
+        store.OnTidy = () => throw new IOException("Still no room.");
         clock.Advance(Minute);
         await store.NextOlderTrimAsync();
-        await WarnsAsync(history, Warning(Noon, "Still no room."));
+        await AwaitWarningAsync(history, ExpectedWarning(Noon, "Still no room."));
 
-        store.Tidying = () => Task.CompletedTask;
+        store.OnTidy = () => Task.CompletedTask;
         clock.Advance(Minute);
-        await WarnsAsync(history, "");
+        await AwaitWarningAsync(history, "");
     }
 
     [Fact]
@@ -39,14 +39,14 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
         var history = await StartAsync();
         store.TrimFault = "Denied.";
         history.Tell(new TrimJobs(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(1, null) }));
-        await WarnsAsync(history, "");
+        await AwaitWarningAsync(history, "");
 
         clock.Advance(Minute);
-        await WarnsAsync(history, Warning(Noon + Minute, "Denied."));
+        await AwaitWarningAsync(history, ExpectedWarning(Noon + Minute, "Denied."));
 
         store.TrimFault = null;
         clock.Advance(Minute);
-        await WarnsAsync(history, "");
+        await AwaitWarningAsync(history, "");
     }
 
     [Fact]
@@ -55,28 +55,28 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
         var history = await StartAsync();
         store.OlderTrimFault = "Timed out.";
         clock.Advance(Minute);
-        await WarnsAsync(history, Warning(Noon + Minute, "Timed out."));
+        await AwaitWarningAsync(history, ExpectedWarning(Noon + Minute, "Timed out."));
 
         store.OlderTrimFault = null;
         clock.Advance(Minute);
-        await WarnsAsync(history, "");
+        await AwaitWarningAsync(history, "");
     }
 
     [Fact]
     public void Success_with_another_task_or_job_does_not_clear_a_failure()
     {
         var failures = new CleanupFailures();
-        failures.Failed(CleanupTask.TrimJobs, "Denied.", Noon, [Backup]);
+        failures.RecordFailure(CleanupTask.TrimJobs, "Denied.", Noon, [Backup]);
 
-        failures.Succeeded(CleanupTask.Tidy, []);
-        failures.Succeeded(CleanupTask.TrimJobs, [JobId.Of("other")]);
-        Assert.Equal(Warning(Noon, "Denied."), failures.Warning);
+        failures.RecordSuccess(CleanupTask.Tidy, []);
+        failures.RecordSuccess(CleanupTask.TrimJobs, [JobId.Of("other")]);
+        Assert.Equal(ExpectedWarning(Noon, "Denied."), failures.Warning);
 
-        failures.Succeeded(CleanupTask.TrimJobs, [Backup]);
+        failures.RecordSuccess(CleanupTask.TrimJobs, [Backup]);
         Assert.Equal("", failures.Warning);
     }
 
-    private static string Warning(DateTimeOffset since, string cause) =>
+    private static string ExpectedWarning(DateTimeOffset since, string cause) =>
         $"History cleanup has been failing since {since:u}, so the history may keep growing. {cause}";
 
     // The reply proves that the actor has started its timer.
@@ -87,7 +87,7 @@ public sealed class HistoryCleanupSpec() : TestKit(Patient.Settings + "akka.logl
         return history;
     }
 
-    private async Task WarnsAsync(IActorRef history, string warning) => await AwaitAssertAsync(async () =>
+    private async Task AwaitWarningAsync(IActorRef history, string warning) => await AwaitAssertAsync(async () =>
     {
         var health = await history.Ask<HistoryHealth>(AskHistoryHealth.Instance, Patience);
         Assert.Equal((warning, null), (health.CleanupFailure, health.Failing));

@@ -16,72 +16,72 @@ public sealed class HistoryOutboxSpec
         outbox.Add(Skip(1));
         outbox.Add(Attempt(2));
 
-        var send = Assert.Single(outbox.Due(Noon));
+        var send = Assert.Single(outbox.TakeDue(Noon));
 
         Assert.Equal((0, 1L), (send.Target, send.Batch.Number));
         Assert.Equal([Attempt(0), Attempt(2)], send.Batch.Attempts);
         Assert.Equal([Skip(1)], send.Batch.Skips);
-        Assert.Empty(outbox.Due(Noon.AddSeconds(4)));
+        Assert.Empty(outbox.TakeDue(Noon.AddSeconds(4)));
     }
 
     [Fact]
     public void Returns_a_batch_only_for_its_first_acknowledgement()
     {
         outbox.Add(Attempt(0));
-        outbox.Due(Noon);
+        outbox.TakeDue(Noon);
         Assert.Equal([Attempt(0).Id], outbox.Acknowledge(1)!.Attempts.Select(a => a.Id));
         Assert.Null(outbox.Acknowledge(1));
         Assert.Null(outbox.Acknowledge(2));
         Assert.Equal((0, 0L), (outbox.Count, outbox.Bytes));
-        Assert.Empty(outbox.Due(Noon.AddHours(1)));
+        Assert.Empty(outbox.TakeDue(Noon.AddHours(1)));
     }
 
     [Fact]
     public void Resends_to_the_next_history_node_after_a_timeout()
     {
         outbox.Add(Attempt(0));
-        outbox.Due(Noon);
-        Assert.Equal((1, 1L), Sent(Noon.AddSeconds(5)));
-        Assert.Empty(outbox.Due(Noon.AddSeconds(9)));
-        Assert.Equal((2, 1L), Sent(Noon.AddSeconds(10)));
+        outbox.TakeDue(Noon);
+        Assert.Equal((1, 1L), SingleSendAt(Noon.AddSeconds(5)));
+        Assert.Empty(outbox.TakeDue(Noon.AddSeconds(9)));
+        Assert.Equal((2, 1L), SingleSendAt(Noon.AddSeconds(10)));
         outbox.Acknowledge(1);
         outbox.Add(Attempt(1));
-        Assert.Equal((2, 2L), Sent(Noon.AddSeconds(11)));
+        Assert.Equal((2, 2L), SingleSendAt(Noon.AddSeconds(11)));
     }
 
     [Fact]
     public void Resends_after_the_clock_is_set_back()
     {
         outbox.Add(Attempt(0));
-        outbox.Due(Noon);
-        Assert.Equal((1, 1L), Sent(Noon.AddHours(-1)));
-        Assert.Empty(outbox.Due(Noon.AddHours(-1)));
+        outbox.TakeDue(Noon);
+        Assert.Equal((1, 1L), SingleSendAt(Noon.AddHours(-1)));
+        Assert.Empty(outbox.TakeDue(Noon.AddHours(-1)));
     }
 
     [Fact]
     public void Limits_the_batch_size_and_the_batches_in_flight()
     {
         for (var i = 0; i < 6_000; i++) outbox.Add(Attempt(i, output: new string('x', 500)));
-        var sends = outbox.Due(Noon);
+        var sends = outbox.TakeDue(Noon);
         Assert.Equal(HistoryOutbox.MaxInFlight, sends.Count);
         Assert.All(sends, s => Assert.Equal(HistoryOutbox.MaxBatchRecords, s.Batch.Attempts.Length));
 
         outbox.Acknowledge(2);
-        Assert.Equal(5, Assert.Single(outbox.Due(Noon)).Batch.Number);
+        Assert.Equal(5, Assert.Single(outbox.TakeDue(Noon)).Batch.Number);
     }
 
     [Fact]
     public void Sends_thousands_of_records_without_output_in_one_batch()
     {
         for (var i = 0; i < 8_000; i++) outbox.Add(Attempt(i, output: ""));
-        Assert.Equal(2, outbox.Due(Noon).Count);
+        Assert.Equal(2, outbox.TakeDue(Noon).Count);
     }
 
     [Fact]
     public void Keeps_batches_below_the_byte_limit()
     {
         for (var i = 0; i < 10; i++) outbox.Add(Attempt(i, output: new string('x', 400_000)));
-        Assert.All(outbox.Due(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
+        Assert.All(outbox.TakeDue(Noon), s => Assert.Equal(2, s.Batch.Attempts.Length));
     }
 
     [Fact]
@@ -90,7 +90,7 @@ public sealed class HistoryOutboxSpec
         var small = new HistoryOutbox(outputBound: 5_000);
         for (var i = 0; i < 4; i++) small.Add(Attempt(i, output: new string('é', 1_000), outcome: Outcome.Failed, reason: i == 0 ? "" : "exit code 1"));
 
-        var records = small.Due(Noon).SelectMany(s => s.Batch.Attempts).ToList();
+        var records = small.TakeDue(Noon).SelectMany(s => s.Batch.Attempts).ToList();
 
         Assert.Equal([0, 0, 1_000, 1_000], records.Select(r => r.Output.Length));
         Assert.Equal([2_000, 2_000, 0, 0], records.Select(r => r.OutputCut));
@@ -103,9 +103,9 @@ public sealed class HistoryOutboxSpec
     [Fact]
     public void Drops_the_oldest_records_as_a_last_resort_and_returns_their_ids()
     {
-        var small = new HistoryOutbox(outputBound: 500, factBound: 1_000);
+        var small = new HistoryOutbox(outputBound: 500, recordBound: 1_000);
         var givenUp = Enumerable.Range(0, 20).SelectMany(i => small.Add(Attempt(i))).ToList();
-        var kept = small.Due(Noon).SelectMany(s => s.Batch.Attempts).Select(a => a.Id).ToList();
+        var kept = small.TakeDue(Noon).SelectMany(s => s.Batch.Attempts).Select(a => a.Id).ToList();
         Assert.NotEmpty(kept);
         Assert.Equal(Enumerable.Range(0, 20).Select(i => Attempt(i).Id), givenUp.Concat(kept));
     }
@@ -114,7 +114,7 @@ public sealed class HistoryOutboxSpec
     public void Drops_output_that_exceeds_the_message_size_limit()
     {
         outbox.Add(Attempt(0, output: new string('x', 4_000_000)));
-        var record = Assert.Single(Assert.Single(outbox.Due(Noon)).Batch.Attempts);
+        var record = Assert.Single(Assert.Single(outbox.TakeDue(Noon)).Batch.Attempts);
         Assert.Equal(("", 4_000_000L, "output dropped: it was too large to send"), (record.Output, record.OutputCut, record.Result.Reason));
     }
 
@@ -125,21 +125,21 @@ public sealed class HistoryOutboxSpec
             var tried = new HistoryOutbox();
             var (now, added) = (Noon, 0);
             var delivered = new List<AttemptId>();
-            var onTheWay = new Queue<long>();
+            var inFlight = new Queue<long>();
             foreach (var (what, amount) in steps)
             {
                 if (what == 0) for (var i = 0; i < amount * 200; i++) tried.Add(Attempt(added++));
                 else if (what == 1) now = now.AddSeconds(amount);
-                else if (what == 2) onTheWay.Clear();
+                else if (what == 2) inFlight.Clear();
                 else Deliver(amount);
-                foreach (var send in tried.Due(now)) onTheWay.Enqueue(send.Batch.Number);
+                foreach (var send in tried.TakeDue(now)) inFlight.Enqueue(send.Batch.Number);
             }
 
             while (tried.Count > 0)
             {
                 Deliver(int.MaxValue);
                 now = now.AddSeconds(5);
-                foreach (var send in tried.Due(now)) onTheWay.Enqueue(send.Batch.Number);
+                foreach (var send in tried.TakeDue(now)) inFlight.Enqueue(send.Batch.Number);
             }
 
             Assert.Equal(Enumerable.Range(0, added).Select(i => Attempt(i).Id), delivered.OrderBy(id => id.Execution.Due));
@@ -147,14 +147,14 @@ public sealed class HistoryOutboxSpec
 
             void Deliver(int most)
             {
-                while (most-- > 0 && onTheWay.TryDequeue(out var number))
+                while (most-- > 0 && inFlight.TryDequeue(out var number))
                     if (tried.Acknowledge(number) is { } batch) delivered.AddRange(batch.Attempts.Select(a => a.Id));
             }
         }, iter: 50);
 
-    private (int, long) Sent(DateTimeOffset now)
+    private (int, long) SingleSendAt(DateTimeOffset now)
     {
-        var send = Assert.Single(outbox.Due(now));
+        var send = Assert.Single(outbox.TakeDue(now));
         return (send.Target, send.Batch.Number);
     }
 }

@@ -17,10 +17,10 @@ public sealed class HistoryRepliesSpec
         var long1 = Attempt(0, reason: new string('x', 1_000_000));
         var items = Enumerable.Range(0, 5).Select(i => new RecordedExecution(ExecutionId.Scheduled(Backup, Noon.AddSeconds(-i)), [long1])).ToImmutableArray();
 
-        var page = HistoryReplies.Of(new Page<RecordedExecution>(items, null), id => ExecutionCursor.Behind(id).ToString()).Page;
+        var page = HistoryReplies.ForPage(new Page<RecordedExecution>(items, null), id => ExecutionCursor.After(id).ToString()).Page;
 
         Assert.Equal(items.Take(3), page.Items);
-        Assert.Equal(ExecutionCursor.Behind(items[2].Id), ExecutionCursor.Parse(page.Next!));
+        Assert.Equal(ExecutionCursor.After(items[2].Id), ExecutionCursor.Parse(page.Next!));
     }
 
     [Fact]
@@ -29,13 +29,13 @@ public sealed class HistoryRepliesSpec
         ImmutableArray<JobSummary> all = [Failed("c", 3), Failed("a", 2), Failed("d", 5), Failed("b", 1)];
         var asked = new ReadSummary(Noon, Noon.AddHours(1), null);
 
-        var first = HistoryReplies.Of(asked, all, isRemote: true);
-        var second = HistoryReplies.Of(asked with { Behind = first.Next }, all, isRemote: true);
+        var first = HistoryReplies.ForSummaries(asked, all, isRemote: true);
+        var second = HistoryReplies.ForSummaries(asked with { Behind = first.Next }, all, isRemote: true);
 
         Assert.Equal([all[1], all[3]], first.Jobs);
         Assert.Equal([all[0], JobSummary.Omitted(JobId.Of("d"))], second.Jobs);
         Assert.Null(second.Next);
-        Assert.Equal(new SummaryRead(all, null), HistoryReplies.Of(asked, all, isRemote: false));
+        Assert.Equal(new SummaryRead(all, null), HistoryReplies.ForSummaries(asked, all, isRemote: false));
 
         static JobSummary Failed(string job, int megabytes)
         {
@@ -48,7 +48,7 @@ public sealed class HistoryRepliesSpec
     public void Drops_the_output_of_earlier_attempts_to_fit_the_message()
     {
         var attempts = Enumerable.Range(0, 5).Select(i => Attempt(i, output: new string('x', 1_000_000))).ToImmutableArray();
-        var found = HistoryReplies.Of(new RecordedExecution(attempts[0].Id.Execution, attempts)).Execution!;
+        var found = HistoryReplies.ForExecution(new RecordedExecution(attempts[0].Id.Execution, attempts)).Execution!;
         Assert.Equal([0, 0, 1_000_000, 1_000_000, 1_000_000], found.Attempts.Select(a => a.Output.Length));
         Assert.Equal([1_000_000, 1_000_000, 0, 0, 0], found.Attempts.Select(a => a.OutputCut));
     }
@@ -63,7 +63,7 @@ public sealed class HistoryRepliesSpec
         var attempts = Enumerable.Range(0, 100).Select(i => Attempt(i, reason: reason) with { Request = request });
         var execution = new RecordedExecution(Attempt(0).Id.Execution, [.. attempts]);
 
-        var (found, listed) = (HistoryReplies.Of(execution), HistoryReplies.Of(new Page<RecordedExecution>([execution], null), id => id.ToString()));
+        var (found, listed) = (HistoryReplies.ForExecution(execution), HistoryReplies.ForPage(new Page<RecordedExecution>([execution], null), id => id.ToString()));
 
         Assert.All<object>([found, listed], answer => Assert.InRange(MessageSize.OfMessage(answer), 1, MessageSize.MaxBytes));
         Assert.Equal((100, request), (found.Execution!.Attempts.Length, found.Execution.Attempts[0].Request));
@@ -73,7 +73,7 @@ public sealed class HistoryRepliesSpec
     public void Rejects_a_range_that_exceeds_the_message_size_limit()
     {
         var wide = new RecordedRange([.. Enumerable.Range(0, 4).Select(i => new RecordedExecution(Attempt(i).Id.Execution, [Attempt(i, reason: new string('x', 1_000_000))]))], []);
-        var failed = Assert.IsType<HistoryFailed>(HistoryReplies.Of(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide));
+        var failed = Assert.IsType<HistoryFailed>(HistoryReplies.ForRange(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide));
         Assert.True(failed.TooMuch);
         Assert.Contains("request a shorter time range", failed.Reason, StringComparison.Ordinal);
     }

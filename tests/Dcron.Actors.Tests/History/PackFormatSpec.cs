@@ -37,7 +37,7 @@ public sealed class PackFormatSpec
     {
         var (names, records) = (new PackedNames(null), new List<AttemptRecord>());
         foreach (var entry in PackData.EntriesOf(new Pack(1, Due.ToUnixTimeSeconds(), Due.ToUnixTimeSeconds(), 77, Convert.FromHexString(data))))
-            records.AddRange(entry.Read(names.Jobs[names.JobOf(entry)], names.NodeOf(entry), 0).Records());
+            records.AddRange(entry.Read(names.Jobs[names.GetJobIndex(entry)], names.GetNodeName(entry), 0).ToRecords());
         return records;
     }
 }

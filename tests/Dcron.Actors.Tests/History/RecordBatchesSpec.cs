@@ -36,16 +36,16 @@ public sealed class RecordBatchesSpec
     public void Allocates_far_less_than_Protobuf_would()
     {
         var batch = new RecordAttempts(new(7), 8, [.. Enumerable.Range(0, 2_000).Select(i => Attempt(i, output: ""))]);
-        var ours = Allocated(() => Row.Read(Row.Write(batch)));
-        var plain = Allocated(() => Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList());
+        var ours = MeasureBytesPerRecord(() => Row.Read(Row.Write(batch)));
+        var plain = MeasureBytesPerRecord(() => Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList());
         TestContext.Current.TestOutputHelper?.WriteLine($"{ours} bytes an end, against {plain}");
         Assert.InRange(ours, 0, plain * 2 / 3);
 
-        long Allocated(Func<object> both)
+        long MeasureBytesPerRecord(Func<object> roundTrip)
         {
-            both();
+            roundTrip();
             var before = GC.GetAllocatedBytesForCurrentThread();
-            both();
+            roundTrip();
             return (GC.GetAllocatedBytesForCurrentThread() - before) / batch.Records.Length;
         }
     }

@@ -14,20 +14,20 @@ public sealed class TrimPlanSpec
     [Fact]
     public void A_job_is_trimmed_after_writing_a_tenth_of_its_retention_count()
     {
-        for (var i = 0; i < 99; i++) plan.Wrote(Attempt(i), Noon);
-        Assert.False(TurnAt(Noon.AddMinutes(1)));
-        plan.Wrote(Attempt(99), Noon);
-        Assert.True(TurnAt(Noon.AddMinutes(2)));
-        Assert.Equal(HistoryPolicy.Default, plan.Take(10)[Backup]);
-        Assert.False(TurnAt(Noon.AddHours(9)));
+        for (var i = 0; i < 99; i++) plan.RecordAttempt(Attempt(i), Noon);
+        Assert.False(PlansTrimAt(Noon.AddMinutes(1)));
+        plan.RecordAttempt(Attempt(99), Noon);
+        Assert.True(PlansTrimAt(Noon.AddMinutes(2)));
+        Assert.Equal(HistoryPolicy.Default, plan.Dequeue(10)[Backup]);
+        Assert.False(PlansTrimAt(Noon.AddHours(9)));
     }
 
     [Fact]
     public void A_job_that_rarely_writes_is_trimmed_after_an_hour()
     {
-        plan.Wrote(Attempt(0), Noon);
-        Assert.False(TurnAt(Noon.AddMinutes(59)));
-        Assert.True(TurnAt(Noon.AddMinutes(60)));
+        plan.RecordAttempt(Attempt(0), Noon);
+        Assert.False(PlansTrimAt(Noon.AddMinutes(59)));
+        Assert.True(PlansTrimAt(Noon.AddMinutes(60)));
     }
 
     [Theory]
@@ -36,79 +36,79 @@ public sealed class TrimPlanSpec
     [InlineData(86_400, 3_600)]
     public void A_job_waits_at_most_a_tenth_of_its_maximum_age(int maxAge, int wait)
     {
-        plan.Wrote(Attempt(0, keep: new HistoryPolicy(1_000, TimeSpan.FromSeconds(maxAge))), Noon);
-        Assert.False(TurnAt(Noon.AddSeconds(wait - 1)));
-        Assert.True(TurnAt(Noon.AddSeconds(wait)));
+        plan.RecordAttempt(Attempt(0, keep: new HistoryPolicy(1_000, TimeSpan.FromSeconds(maxAge))), Noon);
+        Assert.False(PlansTrimAt(Noon.AddSeconds(wait - 1)));
+        Assert.True(PlansTrimAt(Noon.AddSeconds(wait)));
     }
 
     [Fact]
     public void A_reviewed_job_is_trimmed_once_with_its_new_limits()
     {
-        plan.Review(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(5, null) });
+        plan.RequestTrim(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(5, null) });
 
-        Assert.True(TurnAt(Noon));
-        Assert.Equal(new HistoryPolicy(5, null), plan.Take(10)[Backup]);
-        Assert.False(TurnAt(Noon.AddHours(9)));
+        Assert.True(PlansTrimAt(Noon));
+        Assert.Equal(new HistoryPolicy(5, null), plan.Dequeue(10)[Backup]);
+        Assert.False(PlansTrimAt(Noon.AddHours(9)));
     }
 
     // An upstream job writes such skips for a dependent job that it could not notify.
     [Fact]
     public void Skips_without_a_retention_policy_do_not_trigger_trimming()
     {
-        for (var i = 0; i < 500; i++) plan.Wrote(Skip(i) with { Keep = null }, Noon);
-        Assert.False(TurnAt(Noon.AddDays(1)));
+        for (var i = 0; i < 500; i++) plan.RecordSkip(Skip(i) with { Keep = null }, Noon);
+        Assert.False(PlansTrimAt(Noon.AddDays(1)));
     }
 
     // A job with no eligible node writes nothing but skips.
     [Fact]
     public void Skips_with_a_retention_policy_trigger_trimming()
     {
-        for (var i = 0; i < 50; i++) plan.Wrote(Skip(i) with { Keep = new HistoryPolicy(500, null) }, Noon);
-        Assert.True(TurnAt(Noon.AddMinutes(1)));
-        Assert.Equal(500, plan.Take(10).Values.Single().Keep);
+        for (var i = 0; i < 50; i++) plan.RecordSkip(Skip(i) with { Keep = new HistoryPolicy(500, null) }, Noon);
+        Assert.True(PlansTrimAt(Noon.AddMinutes(1)));
+        Assert.Equal(500, plan.Dequeue(10).Values.Single().Keep);
     }
 
     [Fact]
     public void Returns_jobs_in_batches_and_requeues_unfinished_ones()
     {
-        for (var i = 0; i < 5; i++) plan.Wrote(Of("job-" + i), Noon);
+        for (var i = 0; i < 5; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
         plan.Plan(Noon);
-        Assert.Equal(2, plan.Take(2).Count);
-        Assert.Equal(3, plan.Take(9).Count);
-        plan.Again([JobId.Of("job-1"), JobId.Of("gone")]);
-        Assert.Equal([JobId.Of("job-1")], plan.Take(9).Keys);
-        Assert.False(plan.HasTurns);
+        Assert.Equal(2, plan.Dequeue(2).Count);
+        Assert.Equal(3, plan.Dequeue(9).Count);
+        plan.Requeue([JobId.Of("job-1"), JobId.Of("gone")]);
+        Assert.Equal([JobId.Of("job-1")], plan.Dequeue(9).Keys);
+        Assert.False(plan.HasQueuedJobs);
     }
 
     [Fact]
     public void Postponed_jobs_return_in_the_next_plan()
     {
-        for (var i = 0; i < 5; i++) plan.Wrote(Of("job-" + i), Noon);
+        for (var i = 0; i < 5; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
         plan.Plan(Noon);
-        plan.Postpone(plan.Take(2).Keys);
-        Assert.False(plan.HasTurns);
+        plan.Postpone(plan.Dequeue(2).Keys);
+        Assert.False(plan.HasQueuedJobs);
         plan.Plan(Noon.AddMinutes(1));
-        Assert.Equal(5, plan.Take(9).Count);
+        Assert.Equal(5, plan.Dequeue(9).Count);
     }
 
     [Fact]
     public void Forgets_a_job_that_has_been_idle_for_a_day()
     {
-        plan.Wrote(Of("quiet"), Noon);
-        Assert.True(TurnAt(Noon));
-        plan.Take(1);
+        plan.RecordAttempt(CreateRecord("quiet"), Noon);
+        Assert.True(PlansTrimAt(Noon));
+        plan.Dequeue(1);
         plan.Plan(Noon.AddDays(2));
-        plan.Again([JobId.Of("quiet")]);
-        Assert.False(plan.HasTurns);
+        plan.Requeue([JobId.Of("quiet")]);
+        Assert.False(plan.HasQueuedJobs);
     }
 
     [Fact]
     public void Groups_jobs_by_bucket_and_defers_excluded_jobs_to_a_later_plan()
     {
-        for (var i = 0; i < 2_000; i++) plan.Wrote(Of("job-" + i), Noon);
-        plan.Plan(Noon, rests: job => job.Value == "job-7", hasPacks: true);
+        for (var i = 0; i < 2_000; i++) plan.RecordAttempt(CreateRecord("job-" + i), Noon);
+        plan.Plan(Noon, shouldPostpone: job => job.Value == "job-7", hasPacks: true);
         var steps = new List<Dictionary<JobId, HistoryPolicy>>();
-        while (plan.HasTurns) steps.Add(plan.TakeStep(20));
+        while (plan.HasQueuedJobs) steps.Add(plan.TakeStep(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
         Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
@@ -119,19 +119,19 @@ public sealed class TrimPlanSpec
     [Fact]
     public void Without_packs_groups_jobs_by_due_time_and_then_by_name()
     {
-        foreach (var i in new[] { 5, 2, 4, 1, 0, 3 }) plan.Wrote(Of("job-" + i, second: i % 2), Noon);
+        foreach (var i in new[] { 5, 2, 4, 1, 0, 3 }) plan.RecordAttempt(CreateRecord("job-" + i, second: i % 2), Noon);
         plan.Plan(Noon);
 
         Assert.Equal(["job-0", "job-2", "job-4"], plan.TakeStep(3).Keys.Select(job => job.Value));
         Assert.Equal(["job-1", "job-3", "job-5"], plan.TakeStep(3).Keys.Select(job => job.Value));
     }
 
-    private bool TurnAt(DateTimeOffset now)
+    private bool PlansTrimAt(DateTimeOffset now)
     {
         plan.Plan(now);
-        return plan.HasTurns;
+        return plan.HasQueuedJobs;
     }
 
-    private static AttemptRecord Of(string job, int second = 0) =>
+    private static AttemptRecord CreateRecord(string job, int second = 0) =>
         Attempt(0, keep: new HistoryPolicy(5, null)) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(second)), "n1", 1) };
 }

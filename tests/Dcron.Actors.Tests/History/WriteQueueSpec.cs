@@ -17,11 +17,11 @@ public sealed class WriteQueueSpec
         Assert.True(Offer(queue, 1, bytes: 4_000));
         Assert.True(Offer(queue, 3, bytes: 10));
 
-        var taken = queue.Take();
+        var taken = queue.DequeueForWrite();
         Assert.Equal([1, 3], taken.Select(b => b.Number));
         Assert.False(Offer(queue, 2, bytes: 4_000));
 
-        queue.Done(taken);
+        queue.Release(taken);
         Assert.True(Offer(queue, 2, bytes: 4_000));
         Assert.Equal(1, queue.Count);
     }
@@ -34,10 +34,10 @@ public sealed class WriteQueueSpec
     public void Writes_at_most_a_few_thousand_rows_at_once()
     {
         var queue = new WriteQueue(maxBytes: long.MaxValue);
-        for (var i = 0; i < 10; i++) queue.Offer(sender, i, "ack", [.. Enumerable.Range(0, 1_000).Select(n => Attempt(n))], []);
-        Assert.Equal([4, 4, 2], [queue.Take().Count, queue.Take().Count, queue.Take().Count]);
+        for (var i = 0; i < 10; i++) queue.TryEnqueue(sender, i, "ack", [.. Enumerable.Range(0, 1_000).Select(n => Attempt(n))], []);
+        Assert.Equal([4, 4, 2], [queue.DequeueForWrite().Count, queue.DequeueForWrite().Count, queue.DequeueForWrite().Count]);
         Assert.True(queue.IsEmpty);
     }
 
-    private bool Offer(WriteQueue queue, long number, int bytes) => queue.Offer(sender, number, "ack", [Attempt(0, output: new string('x', bytes))], []);
+    private bool Offer(WriteQueue queue, long number, int bytes) => queue.TryEnqueue(sender, number, "ack", [Attempt(0, output: new string('x', bytes))], []);
 }

@@ -22,37 +22,37 @@ namespace Dcron.Actors.Tests.Links;
 /// <summary>An executor's side of its link, against two scripted gateways on loopback.</summary>
 public sealed class UplinkSpec : IAsyncDisposable
 {
-    private readonly TcpListener[] hubs = [new(IPAddress.Loopback, 0), new(IPAddress.Loopback, 0)];
-    private readonly CancellationTokenSource patience = new(TimeSpan.FromMinutes(2), TimeProvider.System);
-    private readonly Channel<object> heard = Channel.CreateUnbounded<object>();
-    private readonly List<LinkConnection> lines = [];
+    private readonly TcpListener[] gateways = [new(IPAddress.Loopback, 0), new(IPAddress.Loopback, 0)];
+    private readonly CancellationTokenSource timeout = new(TimeSpan.FromMinutes(2), TimeProvider.System);
+    private readonly Channel<object> received = Channel.CreateUnbounded<object>();
+    private readonly List<LinkConnection> connections = [];
     private readonly FakeTimeProvider clock = new();
     private readonly ClusterContact contact;
     private ActorSystem? system;
 
     public UplinkSpec()
     {
-        foreach (var hub in hubs) hub.Start();
-        contact = new ClusterContact([$"{hubs[0].LocalEndpoint}"]);
+        foreach (var hub in gateways) hub.Start();
+        contact = new ClusterContact([$"{gateways[0].LocalEndpoint}"]);
     }
 
     [Fact]
     public async Task Accepts_orders_only_from_the_latest_session_and_stops_on_readmission()
     {
         var self = Start();
-        var (old, present) = (await AnswerAsync(0, LinkOffer.Open), await AnswerAsync(1, LinkOffer.Open));
-        Assert.Equal(self, Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, patience.Token)).Message).Node.Process);
+        var (old, present) = (await AcceptConnectionAsync(0, LinkOffer.Open), await AcceptConnectionAsync(1, LinkOffer.Open));
+        Assert.Equal(self, Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, timeout.Token)).Message).Node.Process);
         present.Send(new LinkAdmitted(5));
         present.Send(new Hello(1, self, Session: 2));
-        Assert.Equal(new Hello(1, self, Session: 2), await heard.Reader.ReadAsync(patience.Token));
+        Assert.Equal(new Hello(1, self, Session: 2), await received.Reader.ReadAsync(timeout.Token));
 
         foreach (var late in new object[] { new LinkAdmitted(5), new Hello(1, self, Session: 1), new OrderBatch(1, self, 1, []), new Pulse(1, self, 0) })
             old.Send(late);
-        Assert.IsType<Pulse>(await heard.Reader.ReadAsync(patience.Token));
+        Assert.IsType<Pulse>(await received.Reader.ReadAsync(timeout.Token));
 
         old.Send(new LinkAdmitted(9));
         old.Send(new Pulse(1, self, 0));
-        Assert.IsType<CoordinatedShutdown.ClusterDowningReason>(await heard.Reader.ReadAsync(patience.Token));
+        Assert.IsType<CoordinatedShutdown.ClusterDowningReason>(await received.Reader.ReadAsync(timeout.Token));
     }
 
     [Theory]
@@ -62,8 +62,8 @@ public sealed class UplinkSpec : IAsyncDisposable
     [InlineData("scheduler", false)]
     public async Task Links_only_if_all_scheduler_and_API_nodes_support_links(string other, bool links)
     {
-        var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), patience.Token);
-        await AnswerAsync(0, GatewayViewBuilder.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
+        var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), timeout.Token);
+        await AcceptConnectionAsync(0, GatewayViewBuilder.GetOffer([["scheduler", "setting:links=on"], other.Split(' ')]));
         Assert.Equal(links, await asking is null);
     }
 
@@ -72,7 +72,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     {
         system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
-        var why = await LinkHosting.WhyNoLinkAsync(contact with { Seeds = [seed] }, _ => { }, TimeProvider.System, patience.Token);
+        var why = await LinkHosting.WhyNoLinkAsync(contact with { Seeds = [seed] }, _ => { }, TimeProvider.System, timeout.Token);
         Assert.Equal("none of its seed nodes accepts links", why);
     }
 
@@ -80,11 +80,11 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task Rejects_orders_sent_by_an_executor_or_wrapped_in_a_query()
     {
         var order = new OrderBatch(1, default, 1, []);
-        var dialling = Dial.ToAsync(contact.Seeds[0], trust: null, new FakeTimeProvider(), patience.Token);
-        var hub = await AnswerAsync(0, LinkOffer.Open);
-        using var executor = Assert.IsType<Dial.Answered>(await dialling).Line;
+        var dialling = Dial.ConnectAsync(contact.Seeds[0], trust: null, new FakeTimeProvider(), timeout.Token);
+        var hub = await AcceptConnectionAsync(0, LinkOffer.Open);
+        using var executor = Assert.IsType<Dial.Answered>(await dialling).Connection;
         executor.Send(order);
-        await Assert.ThrowsAsync<InvalidDataException>(async () => await hub.ReadAsync(NodeRoles.Executor, patience.Token));
+        await Assert.ThrowsAsync<InvalidDataException>(async () => await hub.ReadAsync(NodeRoles.Executor, timeout.Token));
 
         var row = WireTable.ByType[typeof(AskLinked)];
         Assert.Throws<System.Runtime.Serialization.SerializationException>(() => row.Read(row.Write(new AskLinked("web", order))));
@@ -96,23 +96,23 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task The_pulse_interval_does_not_count_as_silence(int pace, int quiet)
     {
         Start();
-        var line = await AnswerAsync(0, LinkOffer.Open);
-        line.Pace = pace;
+        var line = await AcceptConnectionAsync(0, LinkOffer.Open);
+        line.PulseIntervalSeconds = pace;
         for (var second = 0; second < 7; second++) line.Tick(brokenAfter: 9);
-        Assert.Equal(quiet, line.Quiet);
+        Assert.Equal(quiet, line.SilentSeconds);
     }
 
     [Fact]
     public async Task Logs_the_seed_nodes_setting_when_it_cannot_link()
     {
         Start(logLevel: "WARNING");
-        var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => heard.Writer.TryWrite(message));
+        var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => received.Writer.TryWrite(message));
         system!.EventStream.Subscribe(subscriber, typeof(Warning));
 
         await Until.TrueAsync("the executor logs the advice", () =>
         {
             clock.Advance(TimeSpan.FromSeconds(1));
-            return heard.Reader.TryRead(out var line) && line is Warning warning
+            return received.Reader.TryRead(out var line) && line is Warning warning
                 && $"{warning.Message}".Contains("add one to akka.cluster.seed-nodes and restart", StringComparison.Ordinal);
         });
     }
@@ -120,7 +120,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (system is not null) await system.Terminate();
-        foreach (var open in lines.Concat<IDisposable>(hubs).Append(patience)) open.Dispose();
+        foreach (var open in connections.Concat<IDisposable>(gateways).Append(timeout)) open.Dispose();
     }
 
     private Incarnation Start(string logLevel = "OFF")
@@ -133,18 +133,18 @@ public sealed class UplinkSpec : IAsyncDisposable
             """);
         var self = LinkHosting.NewProcess(DcronSettings.From(DcronSettings.Reference) with { NodeName = "web" },
             ImmutableSortedDictionary<string, string>.Empty);
-        var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) => heard.Writer.TryWrite(message));
-        var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => heard.Writer.TryWrite(reason), _ => { });
+        var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) => received.Writer.TryWrite(message));
+        var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => received.Writer.TryWrite(reason), _ => { });
         system.ActorOf(Props.Create<UplinkActor>(contact, new LinkCall(self, 0, 0), uplink, clock));
         return self.Process;
     }
 
-    private async Task<LinkConnection> AnswerAsync(int hub, LinkOffer offer)
+    private async Task<LinkConnection> AcceptConnectionAsync(int gateway, LinkOffer offer)
     {
-        var peer = new PeerSocket(await hubs[hub].AcceptSocketAsync(patience.Token), trust: null);
-        await peer.Stream.ReadExactlyAsync(new byte[LinkConnection.Opening.Length], patience.Token);
-        lines.Add(new LinkConnection(peer));
-        lines[^1].Send(new GatewayView($"{hubs[hub].LocalEndpoint}", 1, offer, [.. hubs.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
-        return lines[^1];
+        var peer = new PeerSocket(await gateways[gateway].AcceptSocketAsync(timeout.Token), trust: null);
+        await peer.Stream.ReadExactlyAsync(new byte[LinkConnection.Preamble.Length], timeout.Token);
+        connections.Add(new LinkConnection(peer));
+        connections[^1].Send(new GatewayView($"{gateways[gateway].LocalEndpoint}", 1, offer, [.. gateways.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
+        return connections[^1];
     }
 }

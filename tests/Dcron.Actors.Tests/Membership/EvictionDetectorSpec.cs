@@ -18,10 +18,10 @@ public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(Str
     [Fact]
     public async Task Terminates_a_member_that_the_scheduler_nodes_have_quarantined()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         var (scheduler, cluster, clock) = (Cluster.Get(Sys).SelfAddress, Cluster.Get(executor), new FakeTimeProvider());
-        await Cluster.Get(Sys).JoinAsync(scheduler, patience.Token);
-        await cluster.JoinAsync(scheduler, patience.Token);
+        await Cluster.Get(Sys).JoinAsync(scheduler, timeout.Token);
+        await cluster.JoinAsync(scheduler, timeout.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, cluster.State.Members.Count), Patience);
         Func<IEnumerable<string>> noSeeds = () => [];
         var watch = executor.ActorOf(Props.Create(() => new EvictionDetector(noSeeds, clock)));

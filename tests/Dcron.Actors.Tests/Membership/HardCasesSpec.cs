@@ -5,7 +5,7 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>Precisely timed faults that random scenarios rarely find. There are scheduler nodes a (active), b and c, and one executor. The simulation checks its invariants at each step, and finally that all nodes form one cluster.</summary>
 public abstract class HardCasesSpec : IDisposable
 {
-    private static readonly TimeSpan Long = TimeSpan.FromSeconds(25);
+    private static readonly TimeSpan LongFault = TimeSpan.FromSeconds(25);
 
     private readonly SimulatedWorld world;
     private readonly SimulatedNode a;
@@ -16,15 +16,15 @@ public abstract class HardCasesSpec : IDisposable
     private HardCasesSpec(bool hasCertificates)
     {
         world = new(schedulers: 3, executors: 1, seed: 1, hasCertificates);
-        Pass(15);
-        (a, b, c, executor) = (world.On(0)!, world.On(1)!, world.On(2)!, world.On(3)!);
+        Advance(15);
+        (a, b, c, executor) = (world.FindNodeOn(0)!, world.FindNodeOn(1)!, world.FindNodeOn(2)!, world.FindNodeOn(3)!);
         Assert.Same(a, world.Scheduler);
     }
 
     public void Dispose()
     {
         world.Heal();
-        Pass(45);
+        Advance(45);
         world.CheckHealed();
         GC.SuppressFinalize(this);
     }
@@ -32,68 +32,68 @@ public abstract class HardCasesSpec : IDisposable
     [Fact]
     public void A_scheduler_majority_without_the_store_grants_no_lease()
     {
-        Cut(withStore: false, b, c, executor);
+        Partition(withStore: false, b, c, executor);
 
-        world.PassUntil(() => world.IsGivenUp(executor));
+        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
 
         Assert.Same(a, world.Scheduler);
         Assert.True(b.IsAlive && c.IsAlive && executor.IsAlive);
-        Assert.False(executor.HasWarrant);
+        Assert.False(executor.HasLease);
     }
 
     [Fact]
     public void A_scheduler_downed_while_frozen_begins_no_term()
     {
-        world.Stop(a.Host, Long);
-        Pass(20);
-        var reign = b.Term;
+        world.Freeze(a.Host, LongFault);
+        Advance(20);
+        var activeTerm = b.Term;
         // Its journal has failed meanwhile, so the scheduler restarts.
         a.Term = null;
 
-        world.PassUntil(() => !a.IsAlive);
-        Pass(2);
+        world.AdvanceUntil(() => !a.IsAlive);
+        Advance(2);
 
-        Assert.Same(reign, world.Scheduler!.Term);
+        Assert.Same(activeTerm, world.Scheduler!.Term);
     }
 
     [Fact]
     public void A_node_restarting_behind_a_partition_does_not_disturb_the_cluster()
     {
-        world.Cut([c.Host], isOneWay: false, withStore: true, 2 * Long);
+        world.Partition([c.Host], isOneWay: false, withStore: true, 2 * LongFault);
 
         foreach (var seconds in (int[])[5, 5, 5, 5, 20])
         {
             world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
-            Pass(seconds);
+            Advance(seconds);
         }
 
-        Assert.Single(Changes(ListChangeKind.Founded));
+        Assert.Single(GetChanges(ListChangeKind.Founded));
         Assert.Same(a, world.Scheduler);
     }
 
     [Fact]
     public void A_change_with_a_lost_response_holds_after_the_partition_heals()
     {
-        world.LosesAnswers = true;
-        Cut(withStore: false, c);
-        UntilTakenOut(c);
+        world.LosesWriteResponses = true;
+        Partition(withStore: false, c);
+        AdvanceUntilDowned(c);
 
         world.Heal();
-        Pass(5);
+        Advance(5);
 
         Assert.False(c.IsAlive);
-        Assert.Single(Changes(ListChangeKind.TakenOut));
+        Assert.Single(GetChanges(ListChangeKind.TakenOut));
     }
 
     [Fact]
     public void Two_schedulers_unaware_that_they_were_downed_grant_no_lease()
     {
-        world.Cut([c.Host], isOneWay: false, withStore: false, TimeSpan.FromSeconds(7));
-        Pass(7);
-        Cut(withStore: false, b, c, executor);
+        world.Partition([c.Host], isOneWay: false, withStore: false, TimeSpan.FromSeconds(7));
+        Advance(7);
+        Partition(withStore: false, b, c, executor);
 
-        UntilTakenOut(b);
-        world.PassUntil(() => world.IsGivenUp(executor));
+        AdvanceUntilDowned(b);
+        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
 
         Assert.Equal([a.Self], world.Store.List!.Members);
         Assert.True(b.IsAlive && c.IsAlive);
@@ -103,11 +103,11 @@ public abstract class HardCasesSpec : IDisposable
     public void A_newly_joined_node_continues_alone_when_the_others_lose_the_store()
     {
         world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
-        world.PassUntil(() => world.On(c.Host) is { IsMember: true } next && world.Store.List!.Has(next.Self.Process));
-        var newcomer = world.On(c.Host);
+        world.AdvanceUntil(() => world.FindNodeOn(c.Host) is { IsMember: true } next && world.Store.List!.Contains(next.Self.Process));
+        var newcomer = world.FindNodeOn(c.Host);
 
-        Cut(withStore: false, a, b, executor);
-        Pass(20);
+        Partition(withStore: false, a, b, executor);
+        Advance(20);
 
         Assert.Same(newcomer, world.Scheduler);
     }
@@ -116,49 +116,49 @@ public abstract class HardCasesSpec : IDisposable
     public void A_founder_frozen_after_its_write_joins_the_next_founders_cluster()
     {
         foreach (var node in new[] { a, b, c }) world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
-        world.PassUntil(() => Changes(ListChangeKind.Founded).Count == 2);
+        world.AdvanceUntil(() => GetChanges(ListChangeKind.Founded).Count == 2);
         var founder = LastWriter;
 
-        world.Stop(founder.Host, Long);
-        Pass(30);
+        world.Freeze(founder.Host, LongFault);
+        Advance(30);
 
-        Assert.Equal(3, Changes(ListChangeKind.Founded).Count);
+        Assert.Equal(3, GetChanges(ListChangeKind.Founded).Count);
         Assert.Contains(world.Scheduler!.Self.Process, founder.View.Keys);
     }
 
     [Fact]
     public void Connection_refusals_do_not_down_nodes_with_a_live_heartbeat()
     {
-        foreach (var other in new[] { a, b }) c.Keeper!.NoteRefusal(other.Self.Process, isCertain: false, world.Now);
-        c.LookAgain();
+        foreach (var other in new[] { a, b }) c.Coordinator!.RecordRefusal(other.Self.Process, isCertain: false, world.Now);
+        c.PollStoreNow();
 
-        Pass(10);
+        Advance(10);
 
-        Assert.Empty(Changes(ListChangeKind.TakenOut));
+        Assert.Empty(GetChanges(ListChangeKind.TakenOut));
     }
 
     [Fact]
     public void A_new_scheduler_waits_a_full_lease_period_before_reassigning_work()
     {
-        Cut(withStore: true, c, executor);
-        UntilTakenOut(executor);
+        Partition(withStore: true, c, executor);
+        AdvanceUntilDowned(executor);
 
         world.Kill(a.Host, isMachine: false, SimulatedWorld.Second);
-        world.PassUntil(() => world.IsGivenUp(executor));
+        world.AdvanceUntil(() => world.IsWorkReassigned(executor));
 
-        Assert.InRange(world.Now - b.Term!.Since, SimulatedWorld.Warrant, Long);
+        Assert.InRange(world.Now - b.Term!.Since, SimulatedWorld.Lease, LongFault);
     }
 
     [Fact]
     public void Another_node_applies_a_change_after_its_writer_and_the_store_fail()
     {
-        Cut(withStore: true, c);
-        UntilTakenOut(c);
+        Partition(withStore: true, c);
+        AdvanceUntilDowned(c);
         var (writer, other) = LastWriter == a ? (a, b) : (b, a);
 
-        world.Outage(TimeSpan.FromSeconds(10));
-        world.Kill(writer.Host, isMachine: false, Long);
-        Pass(20);
+        world.StartStoreOutage(TimeSpan.FromSeconds(10));
+        world.Kill(writer.Host, isMachine: false, LongFault);
+        Advance(20);
 
         Assert.False(c.IsAlive);
         Assert.Same(other, world.Scheduler);
@@ -167,11 +167,11 @@ public abstract class HardCasesSpec : IDisposable
     [Fact]
     public void A_second_node_failure_does_not_double_the_failover_time()
     {
-        world.Kill(a.Host, isMachine: true, Long);
-        Pass(4.5);
+        world.Kill(a.Host, isMachine: true, LongFault);
+        Advance(4.5);
 
-        world.Stop(b.Host, Long);
-        Pass(7);
+        world.Freeze(b.Host, LongFault);
+        Advance(7);
 
         Assert.Same(c, world.Scheduler);
     }
@@ -182,23 +182,23 @@ public abstract class HardCasesSpec : IDisposable
     [InlineData(2)]
     public void The_larger_side_survives_when_both_sides_reach_the_store(int alone)
     {
-        var one = world.On(alone)!;
+        var one = world.FindNodeOn(alone)!;
 
-        Cut(withStore: true, one);
-        Pass(20);
+        Partition(withStore: true, one);
+        Advance(20);
 
         Assert.Equal([one], new[] { a, b, c, executor }.Where(node => !node.IsAlive));
     }
 
-    private SimulatedNode LastWriter => world.On(world.HostOf(world.Store.Written[^1].By))!;
+    private SimulatedNode LastWriter => world.FindNodeOn(world.HostOf(world.Store.Written[^1].By))!;
 
-    private void Pass(double seconds) => world.Pass(TimeSpan.FromSeconds(seconds));
+    private void Advance(double seconds) => world.Advance(TimeSpan.FromSeconds(seconds));
 
-    private void Cut(bool withStore, params SimulatedNode[] part) => world.Cut([.. part.Select(n => n.Host)], isOneWay: false, withStore, Long);
+    private void Partition(bool withStore, params SimulatedNode[] part) => world.Partition([.. part.Select(n => n.Host)], isOneWay: false, withStore, LongFault);
 
-    private void UntilTakenOut(SimulatedNode node) => world.PassUntil(() => world.Store.List!.TakingOut(node.Self.Process) is not null);
+    private void AdvanceUntilDowned(SimulatedNode node) => world.AdvanceUntil(() => world.Store.List!.FindDowning(node.Self.Process) is not null);
 
-    private List<ListChange> Changes(ListChangeKind kind) => [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
+    private List<ListChange> GetChanges(ListChangeKind kind) => [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
 
     public sealed class WithoutCertificates() : HardCasesSpec(hasCertificates: false);
 

@@ -7,23 +7,23 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Membership;
 
 public sealed class JournalWarmUpSpec(ITestOutputHelper output)
-    : TestKit(Patient.Settings + "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem", output)
+    : TestKit(LongTimeouts.Settings + "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem", output)
 {
     [Fact]
     public async Task Opens_the_journal_after_the_founding_delay_despite_clock_skew()
     {
         var clock = new FakeTimeProvider();
         var warmUp = await WatchAsync(Sys.ActorOf(Props.Create(() => new JournalWarmUp(clock))));
-        warmUp.Tell(MemberList.First("c", "payroll", new ListChange("first", ListChangeKind.Founded, "a", "", clock.GetUtcNow().AddDays(1), [])));
+        warmUp.Tell(MemberList.CreateInitial("c", "payroll", new ListChange("first", ListChangeKind.Founded, "a", "", clock.GetUtcNow().AddDays(1), [])));
         await warmUp.Ask<ActorIdentity>(new Identify(null));
-        Assert.Null(await JournalAsync());
+        Assert.Null(await FindJournalAsync());
 
-        clock.Advance(JournalWarmUp.AfterFounding);
+        clock.Advance(JournalWarmUp.DelayAfterFounding);
 
         await ExpectTerminatedAsync(warmUp);
-        Assert.NotNull(await JournalAsync());
+        Assert.NotNull(await FindJournalAsync());
     }
 
-    private async Task<IActorRef?> JournalAsync() =>
+    private async Task<IActorRef?> FindJournalAsync() =>
         (await Sys.ActorSelection("/system/akka.persistence.journal.inmem").Ask<ActorIdentity>(new Identify(null))).Subject;
 }

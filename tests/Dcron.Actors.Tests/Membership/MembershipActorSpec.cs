@@ -19,7 +19,7 @@ namespace Dcron.Actors.Tests.Membership;
 public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Settings("a"), "members", output)
 {
     private readonly ActorSystem other = ActorSystem.Create("members", Settings("b"));
-    private readonly KeptList store = new();
+    private readonly InMemoryMemberStore store = new();
     private readonly RollbackFile rollback = new(Path.Combine(Path.GetTempPath(), $"dcron-{Guid.NewGuid():n}.rollback"));
 
     [Fact]
@@ -27,9 +27,9 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     {
         var membership = await StartAsync();
 
-        membership.Tell(new AskBelongs(), TestActor);
-        var belongs = await ExpectMsgAsync<Belongs>(Patience);
-        Assert.True(belongs.List!.Has(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid)));
+        membership.Tell(new VerifyMembership(), TestActor);
+        var belongs = await ExpectMsgAsync<MembershipVerified>(Patience);
+        Assert.True(belongs.List!.Contains(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid)));
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
 
         membership.Tell(new Deregister(), TestActor);
@@ -44,15 +44,15 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     {
         var membership = await StartAsync();
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
-        store.IsAway = true;
+        store.IsUnavailable = true;
 
-        Sys.EventStream.Publish(new Refuses(new Incarnation(Cluster.Get(other).SelfUniqueAddress.Uid), IsCertain: true, StoppedBy: null));
-        membership.Tell(new AskBelongs(), TestActor);
+        Sys.EventStream.Publish(new SchedulerPortClosed(new Incarnation(Cluster.Get(other).SelfUniqueAddress.Uid), IsCertain: true, StoppedBy: null));
+        membership.Tell(new VerifyMembership(), TestActor);
         await ExpectNoMsgAsync(TimeSpan.FromSeconds(1));
         Assert.Equal(2, Cluster.Get(Sys).State.Members.Count);
 
-        store.IsAway = false;
-        await ExpectMsgAsync<Belongs>(Patience);
+        store.IsUnavailable = false;
+        await ExpectMsgAsync<MembershipVerified>(Patience);
         await AwaitAssertAsync(() => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)), Patience);
         var change = store.List!.Changes[^1];
         Assert.Equal((ListChangeKind.TakenOut, "a", "it has crashed"), (change.Kind, change.By, change.Why));
@@ -62,7 +62,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     [Fact]
     public async Task Records_a_store_rollback_and_names_it_as_the_cause_of_the_shutdown()
     {
-        var cause = ShutdownCause.Of(Sys);
+        var cause = ShutdownCause.For(Sys);
         await StartAsync();
 
         store.RollBack();
@@ -79,10 +79,10 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         var membership = await StartAsync();
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
         var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, membership)), ClusterPeers.DirectoryName);
-        await KnowsBothAsync(directory);
-        Sys.EventStream.Publish(new MembershipMode(Holds: true));
+        await AwaitBothNodesListedAsync(directory);
+        Sys.EventStream.Publish(new MembershipMode(TableDecides: true));
         var asked = other.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)), ClusterPeers.DirectoryName);
-        await KnowsBothAsync(asked);
+        await AwaitBothNodesListedAsync(asked);
 
         await asked.Ask<Departing>(new DownNodes(["b"], "its power is gone"), Patience);
 
@@ -98,28 +98,28 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     }
 
     private static Config Settings(string name) => ConfigurationFactory.ParseString(
-        $"akka.cluster.roles = [{string.Join(", ", NodeRoles.Encode([NodeRoles.Scheduler], name, ImmutableSortedDictionary<string, string>.Empty, Kept).Select(r => $"\"{r}\""))}]")
+        $"akka.cluster.roles = [{string.Join(", ", NodeRoles.Encode([NodeRoles.Scheduler], name, ImmutableSortedDictionary<string, string>.Empty, MembershipTableSetting).Select(r => $"\"{r}\""))}]")
         .WithFallback(StrictNode.Settings("cluster"));
 
-    private static ImmutableSortedDictionary<string, string> Kept => ImmutableSortedDictionary<string, string>.Empty.Add(NodeRoles.ListKept.Key, NodeRoles.ListKept.Value);
+    private static ImmutableSortedDictionary<string, string> MembershipTableSetting => ImmutableSortedDictionary<string, string>.Empty.Add(NodeRoles.MembershipTableCapability.Key, NodeRoles.MembershipTableCapability.Value);
 
     private static IEnumerable<string> Names(IEnumerable<ListedNode> nodes) => nodes.Select(n => n.Name);
 
-    private Task KnowsBothAsync(IActorRef directory) =>
+    private Task AwaitBothNodesListedAsync(IActorRef directory) =>
         AwaitAssertAsync(async () => Assert.Equal(2, (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes.Length), Patience);
 
     private async Task<IActorRef> StartAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         var address = Cluster.Get(Sys).SelfAddress;
         var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", ClusterMembers.AddressOf(address));
-        var keeper = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
+        var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
         var effects = new MembershipEffects(Sys, trust: null, rollback, TimeProvider.System);
         var membership = Sys.ActorOf(
-            Props.Create(() => new MembershipActor(self, keeper, store, effects, stableAfter, TimeProvider.System, new BootClock())),
+            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, TimeProvider.System, new BootClock())),
             ClusterPeers.MembershipName);
-        await Cluster.Get(other).JoinAsync(address, patience.Token);
+        await Cluster.Get(other).JoinAsync(address, timeout.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
         return membership;
     }

@@ -16,15 +16,15 @@ public sealed class MembershipSpec
     [Fact]
     public void Upholds_its_guarantees_in_seeded_fault_scenarios()
     {
-        var broken = new ConcurrentBag<(Fault[] Scenario, BrokenPromise Promise)>();
-        Parallel.For(1, TestDepth.Share(50) + 1, number =>
+        var broken = new ConcurrentBag<(Fault[] Scenario, GuaranteeViolationException Promise)>();
+        Parallel.For(1, TestDepth.Scale(50) + 1, number =>
         {
             var scenario = Scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
             {
-                Run(scenario, faultsCountAnew: false);
+                Run(scenario, faultsResetGap: false);
             }
-            catch (BrokenPromise e)
+            catch (GuaranteeViolationException e)
             {
                 broken.Add((scenario, e));
             }
@@ -39,46 +39,46 @@ public sealed class MembershipSpec
     /// <summary>Generates new scenarios on every run, for the number of seconds in CsCheck_Time.</summary>
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens() =>
-        Scenarios.Seeded().Sample(scenario => Run(scenario, faultsCountAnew: true), iter: 300, print: Describe);
+        Scenarios.Seeded().Sample(scenario => Run(scenario, faultsResetGap: true), iter: 300, print: Describe);
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 
-    /// <param name="faultsCountAnew">Measures the 15 s limit without a scheduler from the latest fault. Each failure takes time to detect, so some scenarios hit every successor just before it takes over.</param>
-    private static void Run(Fault[] scenario, bool faultsCountAnew)
+    /// <param name="faultsResetGap">Measures the 15 s limit without a scheduler from the latest fault. Each failure takes time to detect, so some scenarios hit every successor just before it takes over.</param>
+    private static void Run(Fault[] scenario, bool faultsResetGap)
     {
         var world = new SimulatedWorld(schedulers: 1 + scenario.Length % 5, executors: scenario.Length % 3, seed: scenario[0].Time, hasCertificates: true);
-        world.Pass(TimeSpan.FromSeconds(20));
+        world.Advance(TimeSpan.FromSeconds(20));
         foreach (var fault in scenario)
         {
-            Strike(world, fault);
-            if (faultsCountAnew) world.CountGapAnew();
-            world.Pass(TimeSpan.FromMilliseconds(100 * fault.Wait));
+            InjectFault(world, fault);
+            if (faultsResetGap) world.ResetSchedulingGap();
+            world.Advance(TimeSpan.FromMilliseconds(100 * fault.Wait));
         }
 
         world.Heal();
-        world.Pass(TimeSpan.FromSeconds(60));
+        world.Advance(TimeSpan.FromSeconds(60));
         world.CheckHealed();
     }
 
-    private static void Strike(SimulatedWorld world, Fault fault)
+    private static void InjectFault(SimulatedWorld world, Fault fault)
     {
-        var (host, time) = (fault.Where % world.Hosts, TimeSpan.FromMilliseconds(100 * fault.Time));
-        var part = Enumerable.Range(0, world.Hosts).Where(h => (fault.Where >> h & 1) == 1).ToList();
+        var (host, time) = (fault.Where % world.HostCount, TimeSpan.FromMilliseconds(100 * fault.Time));
+        var part = Enumerable.Range(0, world.HostCount).Where(h => (fault.Where >> h & 1) == 1).ToList();
         switch (fault.Kind)
         {
             case 0 or 1: world.Kill(host, isMachine: false, time / 10); break;
             case 2 when fault.Time % 2 == 0: world.RevokeOffline(host, time); break;
             case 2: world.Kill(host, isMachine: true, time); break;
             case 3 or 4: foreach (var one in part) world.Kill(one, isMachine: false, time / 5); break;
-            case 5: world.Stop(host, time); break;
-            case 6: foreach (var one in part) world.Stop(one, time); break;
-            case 7 or 8: world.Cut(part, isOneWay: false, withStore: true, time); break;
-            case 9: world.Cut(part, isOneWay: false, withStore: false, time); break;
-            case 10: world.Cut(part, isOneWay: true, withStore: true, time); break;
-            case 11: world.Outage(time); break;
+            case 5: world.Freeze(host, time); break;
+            case 6: foreach (var one in part) world.Freeze(one, time); break;
+            case 7 or 8: world.Partition(part, isOneWay: false, withStore: true, time); break;
+            case 9: world.Partition(part, isOneWay: false, withStore: false, time); break;
+            case 10: world.Partition(part, isOneWay: true, withStore: true, time); break;
+            case 11: world.StartStoreOutage(time); break;
             default:
-                if (fault.Time % 2 == 0) world.SlowStore(host, TimeSpan.FromSeconds(2), time);
-                else world.Refuse(host);
+                if (fault.Time % 2 == 0) world.DelayStoreResponses(host, TimeSpan.FromSeconds(2), time);
+                else world.RefuseConnections(host);
                 break;
         }
     }

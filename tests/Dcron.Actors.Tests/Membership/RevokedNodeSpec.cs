@@ -4,14 +4,14 @@ namespace Dcron.Actors.Tests.Membership;
 public sealed class RevokedNodeSpec
 {
     private readonly SimulatedWorld world = new(schedulers: 2, executors: 1, seed: 1, hasCertificates: true);
-    private readonly int good;
-    private readonly int revoked;
+    private readonly int trustedHost;
+    private readonly int revokedHost;
 
     public RevokedNodeSpec()
     {
-        world.Pass(TimeSpan.FromSeconds(20));
-        good = world.Scheduler!.Host;
-        revoked = 1 - good;
+        world.Advance(TimeSpan.FromSeconds(20));
+        trustedHost = world.Scheduler!.Host;
+        revokedHost = 1 - trustedHost;
     }
 
     [Theory]
@@ -19,28 +19,28 @@ public sealed class RevokedNodeSpec
     [InlineData(false)]
     public void A_revoked_node_stops_permanently_with_or_without_another_node(bool otherRuns)
     {
-        world.RevokeOffline(revoked, backAfter: TimeSpan.FromSeconds(5));
-        if (!otherRuns) world.Kill(good, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
+        world.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
+        if (!otherRuns) world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
 
-        world.Pass(TimeSpan.FromSeconds(80));
+        world.Advance(TimeSpan.FromSeconds(80));
 
-        Assert.Contains("ends: its certificate is revoked", world.Story, StringComparison.Ordinal);
-        Assert.Null(world.On(revoked));
+        Assert.Contains("ends: its certificate is revoked", world.EventLog, StringComparison.Ordinal);
+        Assert.Null(world.FindNodeOn(revokedHost));
         world.CheckHealed();
     }
 
     [Fact]
     public void A_trusted_node_takes_over_from_a_revoked_node_of_an_old_release()
     {
-        world.OldRelease.Add(revoked);
-        world.RevokeOffline(revoked, backAfter: TimeSpan.FromSeconds(5));
-        world.Kill(good, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
-        world.PassUntil(() => world.Scheduler?.Host == revoked);
+        world.OldReleaseHosts.Add(revokedHost);
+        world.RevokeOffline(revokedHost, backAfter: TimeSpan.FromSeconds(5));
+        world.Kill(trustedHost, isMachine: false, backAfter: TimeSpan.FromSeconds(40));
+        world.AdvanceUntil(() => world.Scheduler?.Host == revokedHost);
 
-        world.PassUntil(() => world.Scheduler?.Host == good);
-        world.Pass(TimeSpan.FromSeconds(30));
+        world.AdvanceUntil(() => world.Scheduler?.Host == trustedHost);
+        world.Advance(TimeSpan.FromSeconds(30));
 
-        Assert.Equal([$"s{good}"], world.Store.List!.Members.Select(m => m.Name));
-        Assert.False(world.On(revoked)!.IsMember);
+        Assert.Equal([$"s{trustedHost}"], world.Store.List!.Members.Select(m => m.Name));
+        Assert.False(world.FindNodeOn(revokedHost)!.IsMember);
     }
 }

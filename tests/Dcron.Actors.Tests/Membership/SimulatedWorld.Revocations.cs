@@ -9,20 +9,20 @@ internal sealed partial class SimulatedWorld
 
     // For each revoked host, the last process id issued before the revocation.
     private readonly Dictionary<int, long> revoked = [];
-    private readonly HashSet<int> knowRevoked = [];
+    private readonly HashSet<int> hostsAwareOfRevocation = [];
 
     /// <summary>Hosts that run a release which never reads revocations.</summary>
-    public HashSet<int> OldRelease { get; } = [];
+    public HashSet<int> OldReleaseHosts { get; } = [];
 
-    public bool ChecksRevocations(int host) => hasCertificates && !OldRelease.Contains(host);
+    public bool ChecksRevocations(int host) => hasCertificates && !OldReleaseHosts.Contains(host);
 
     /// <summary>The machine fails, is revoked while offline without being notified, and boots again later.</summary>
     public void RevokeOffline(int host, TimeSpan backAfter)
     {
-        if (On(host) is not { Schedules: true } || Scheduler is not { IsRunning: true } scheduler) return;
-        if (scheduler.Host == host || withoutStore.Contains(scheduler.Host) || revoked.ContainsKey(host)) return;
+        if (FindNodeOn(host) is not { HasSchedulerRole: true } || Scheduler is not { IsRunning: true } scheduler) return;
+        if (scheduler.Host == host || hostsWithoutStore.Contains(scheduler.Host) || revoked.ContainsKey(host)) return;
         Kill(host, isMachine: true, backAfter);
-        Tell($"host{host} is revoked");
+        Log($"host{host} is revoked");
         revoked[host] = lastProcess;
     }
 
@@ -37,8 +37,8 @@ internal sealed partial class SimulatedWorld
         _ => new RevokedNodes(revoked.ContainsKey(node.Host), [.. revoked.Keys.Select(host => $"s{host}")]),
         (read, _) =>
         {
-            if (read.IncludesSelf) knowRevoked.Add(node.Host);
-            node.Keeper!.NoteRevocations(read, Now);
+            if (read.IncludesSelf) hostsAwareOfRevocation.Add(node.Host);
+            node.Coordinator!.RecordRevocations(read, Now);
         },
-        () => node.Keeper!.NoteRevocations(null, Now));
+        () => node.Coordinator!.RecordRevocations(null, Now));
 }

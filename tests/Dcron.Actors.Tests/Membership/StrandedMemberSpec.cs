@@ -20,7 +20,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     private readonly ActorSystem s1 = Start("s1", NodeRoles.Scheduler);
     private readonly ActorSystem s2 = Start("s2", NodeRoles.Scheduler);
     private readonly ActorSystem executor = Start("e", NodeRoles.Executor);
-    private readonly KeptList store = new();
+    private readonly InMemoryMemberStore store = new();
 
     [Fact]
     public async Task A_stranded_executor_terminates_so_that_the_new_scheduler_can_come_up()
@@ -58,7 +58,7 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     private static ActorSystem Start(string name, string role)
     {
         var none = ImmutableSortedDictionary<string, string>.Empty;
-        var roles = NodeRoles.Encode([role], name, none, none.Add(NodeRoles.ListKept.Key, NodeRoles.ListKept.Value));
+        var roles = NodeRoles.Encode([role], name, none, none.Add(NodeRoles.MembershipTableCapability.Key, NodeRoles.MembershipTableCapability.Value));
         return ActorSystem.Create("stranded", ConfigurationFactory.ParseString(
             $$"""
             akka { loglevel = WARNING, loggers = [] }
@@ -75,10 +75,10 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     {
         var address = Cluster.Get(node).SelfUniqueAddress;
         var self = new ListedNode(new Incarnation(address.Uid), name, ClusterMembers.AddressOf(address.Address));
-        var keeper = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
+        var coordinator = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var effects = new MembershipEffects(node, trust: null, rollbackFile: null, TimeProvider.System);
         node.ActorOf(
-            Props.Create(() => new MembershipActor(self, keeper, store, effects, stableAfter, TimeProvider.System, new BootClock())),
+            Props.Create(() => new MembershipActor(self, coordinator, store, effects, stableAfter, TimeProvider.System, new BootClock())),
             ClusterPeers.MembershipName);
     }
 }

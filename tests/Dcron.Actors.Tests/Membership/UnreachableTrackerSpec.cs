@@ -19,19 +19,19 @@ public sealed class UnreachableTrackerSpec
     [InlineData("cx", "xc", "x")] // x's report confirms the broken link
     public void Counts_persistent_reports_and_recent_ones_that_confirm_them(string lasting, string young, string silent)
     {
-        var (hearing, stableAfter) = (new ReachabilityTracker(), TimeSpan.FromSeconds(5));
-        var silence = new UnreachableTracker(Id('b'), hearing, stableAfter, watchers: 9);
-        var voters = "abcxy".Select(name => new Voter(Id(name), Schedules: name < 'x', IsUp: true)).ToList();
-        hearing.Note(Complaints(lasting), TimeSpan.Zero);
-        Assert.Empty(silence.Of(voters, Id('a'), TimeSpan.Zero)!);
+        var (reachability, stableAfter) = (new ReachabilityTracker(), TimeSpan.FromSeconds(5));
+        var tracker = new UnreachableTracker(Id('b'), reachability, stableAfter, watchers: 9);
+        var voters = "abcxy".Select(name => new Voter(Id(name), IsScheduler: name < 'x', IsUp: true)).ToList();
+        reachability.Update(ParseReports(lasting), TimeSpan.Zero);
+        Assert.Empty(tracker.FindLostMembers(voters, Id('a'), TimeSpan.Zero)!);
 
-        hearing.Note(Complaints($"{lasting} {young}"), stableAfter);
+        reachability.Update(ParseReports($"{lasting} {young}"), stableAfter);
 
-        Assert.Equal(silent, string.Concat(silence.Of(voters, Id('a'), stableAfter)!.Select(process => (char)process.Value).Order()));
+        Assert.Equal(silent, string.Concat(tracker.FindLostMembers(voters, Id('a'), stableAfter)!.Select(process => (char)process.Value).Order()));
     }
 
     private static UniqueAddress Id(char name) => new(new Address("akka.tcp", "dcron", $"{name}", 4053), name);
 
-    private static List<Unheard> Complaints(string pairs) =>
-        [.. pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pair => new Unheard(Id(pair[0]), Id(pair[1])))];
+    private static List<UnreachablePair> ParseReports(string pairs) =>
+        [.. pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(pair => new UnreachablePair(Id(pair[0]), Id(pair[1])))];
 }

@@ -13,6 +13,6 @@ public sealed class ClockOffsetsSpec
     {
         var (clocks, node) = (new ClockOffsets(), new Incarnation(1));
 
-        Assert.Equal(warnings, milliseconds.Count(offset => clocks.IsNewsOf(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset)))));
+        Assert.Equal(warnings, milliseconds.Count(offset => clocks.ShouldWarn(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset)))));
     }
 }

@@ -16,19 +16,19 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
 
     private readonly ActorSystem other = ActorSystem.Create("crash", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]").WithFallback(StrictNode.Settings("cluster")));
 
-    private Incarnation Other => new(Cluster.Get(other).SelfUniqueAddress.Uid);
+    private Incarnation OtherIncarnation => new(Cluster.Get(other).SelfUniqueAddress.Uid);
 
     [Fact]
     public async Task Removes_a_node_with_a_closed_port_and_publishes_and_remembers_its_death()
     {
-        var watch = await StartAsync(new Answer(refused: true));
+        var watch = await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
         // The last pulse showed its clock a minute ahead, with a 3 ms round trip.
-        Sys.EventStream.Publish(new NodeClock(Other, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3)));
-        Break();
+        Sys.EventStream.Publish(new NodeClock(OtherIncarnation, TimeSpan.FromMinutes(1), TimeSpan.FromMilliseconds(3)));
+        PublishDisassociation();
 
-        var died = new NodeDied(Other, Noon + TimeSpan.FromMinutes(1) + TimeSpan.FromMilliseconds(8));
+        var died = new NodeDied(OtherIncarnation, Noon + TimeSpan.FromMinutes(1) + TimeSpan.FromMilliseconds(8));
         Assert.Equal(died, await ExpectMsgAsync<NodeDied>(Patience));
         await AwaitAssertAsync(() => Assert.Equal([Cluster.Get(Sys).SelfAddress], Cluster.Get(Sys).State.Members.Select(m => m.Address)), Patience);
         watch.Tell(new AskDead(), TestActor);
@@ -38,11 +38,11 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
     [Fact]
     public async Task Delayed_pulses_do_not_backdate_the_time_of_death()
     {
-        await StartAsync(new Answer(refused: true));
+        await StartAsync(new FakePortProbe(refused: true));
         Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
 
-        Sys.EventStream.Publish(new NodeClock(Other, TimeSpan.FromSeconds(-9), RoundTrip: null));
-        Break();
+        Sys.EventStream.Publish(new NodeClock(OtherIncarnation, TimeSpan.FromSeconds(-9), RoundTrip: null));
+        PublishDisassociation();
 
         Assert.Equal(Noon + TimeSpan.FromMilliseconds(105), (await ExpectMsgAsync<NodeDied>(Patience)).StoppedBy);
     }
@@ -50,11 +50,11 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
     [Fact]
     public async Task Keeps_a_node_whose_port_does_not_refuse_connections()
     {
-        var probe = new Answer(refused: false);
+        var probe = new FakePortProbe(refused: false);
         var watch = await StartAsync(probe);
 
-        Break();
-        await probe.Asked.WaitAsync(Patience, TimeProvider.System);
+        PublishDisassociation();
+        await probe.Probed.WaitAsync(Patience, TimeProvider.System);
         for (var i = 0; i < 3; i++) await watch.Ask<ActorIdentity>(new Identify(null), Patience);
 
         Assert.All(Cluster.Get(Sys).State.Members, m => Assert.Equal(MemberStatus.Up, m.Status));
@@ -69,23 +69,23 @@ public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(Strict
 
     private async Task<IActorRef> StartAsync(IPortProbe probe)
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         var seed = Cluster.Get(Sys).SelfAddress;
-        await Cluster.Get(Sys).JoinAsync(seed, patience.Token);
-        await Cluster.Get(other).JoinAsync(seed, patience.Token);
+        await Cluster.Get(Sys).JoinAsync(seed, timeout.Token);
+        await Cluster.Get(other).JoinAsync(seed, timeout.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
         var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(probe, TimeProvider.System)), ClusterPeers.CrashDetectorName);
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         return watch;
     }
 
-    private void Break() => Sys.EventStream.Publish(new DisassociatedEvent(Cluster.Get(Sys).SelfAddress, Cluster.Get(other).SelfAddress, false));
+    private void PublishDisassociation() => Sys.EventStream.Publish(new DisassociatedEvent(Cluster.Get(Sys).SelfAddress, Cluster.Get(other).SelfAddress, false));
 
-    private sealed class Answer(bool refused) : IPortProbe
+    private sealed class FakePortProbe(bool refused) : IPortProbe
     {
         private readonly TaskCompletionSource asked = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public Task Asked => asked.Task;
+        public Task Probed => asked.Task;
 
         public Task<DateTimeOffset?> RefusedSinceAsync(string host, int port)
         {

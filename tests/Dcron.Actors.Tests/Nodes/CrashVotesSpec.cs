@@ -8,7 +8,7 @@ public sealed class CrashVotesSpec
 {
     private static readonly Incarnation Executor = new(9);
     // Enough members that a few votes are not a majority.
-    private static readonly Incarnation[] Everybody = [.. Enumerable.Range(1, 40).Select(i => new Incarnation(i))];
+    private static readonly Incarnation[] AllMembers = [.. Enumerable.Range(1, 40).Select(i => new Incarnation(i))];
 
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
@@ -28,7 +28,7 @@ public sealed class CrashVotesSpec
         var votes = new CrashVotes();
         var members = Enumerable.Range(1, schedulers).Select(i => new Incarnation(i)).ToList();
 
-        var certain = by.Select(voter => Add(votes, Vote(of, voter), members, Everybody, Noon) is not null).ToList();
+        var certain = by.Select(voter => Add(votes, Vote(of, voter), members, AllMembers, Noon) is not null).ToList();
 
         Assert.Equal(certainWith, certain.IndexOf(true) + 1);
         Assert.Equal(certainWith > 0, votes.Dead.Any(d => d.Node == new Incarnation(of)));
@@ -50,8 +50,8 @@ public sealed class CrashVotesSpec
     public void A_crash_is_confirmed_only_once()
     {
         var votes = new CrashVotes();
-        Assert.NotNull(Add(votes, Vote(9, 1), [new Incarnation(1)], Everybody, Noon));
-        Assert.Null(Add(votes, Vote(9, 1), [new Incarnation(1)], Everybody, Noon));
+        Assert.NotNull(Add(votes, Vote(9, 1), [new Incarnation(1)], AllMembers, Noon));
+        Assert.Null(Add(votes, Vote(9, 1), [new Incarnation(1)], AllMembers, Noon));
     }
 
     [Fact]
@@ -59,10 +59,10 @@ public sealed class CrashVotesSpec
     {
         var votes = new CrashVotes();
         Incarnation[] members = [new(1), new(2), new(3)];
-        Add(votes, Vote(9, 1), members, Everybody, Noon);
+        Add(votes, Vote(9, 1), members, AllMembers, Noon);
 
-        Assert.Null(Add(votes, Vote(9, 2), members, Everybody, Noon + CrashVotes.Counts));
-        Assert.NotNull(Add(votes, Vote(9, 1), members, Everybody, Noon + CrashVotes.Counts + TimeSpan.FromSeconds(1)));
+        Assert.Null(Add(votes, Vote(9, 2), members, AllMembers, Noon + CrashVotes.VoteLifetime));
+        Assert.NotNull(Add(votes, Vote(9, 1), members, AllMembers, Noon + CrashVotes.VoteLifetime + TimeSpan.FromSeconds(1)));
     }
 
     [Fact]
@@ -70,9 +70,9 @@ public sealed class CrashVotesSpec
     {
         var votes = new CrashVotes();
         Incarnation[] members = [new(1), new(2), new(3)];
-        Add(votes, Vote(9, 1) with { StoppedBy = Noon.AddMilliseconds(300) }, members, Everybody, Noon);
+        Add(votes, Vote(9, 1) with { StoppedBy = Noon.AddMilliseconds(300) }, members, AllMembers, Noon);
 
-        var died = Add(votes, Vote(9, 2) with { StoppedBy = Noon.AddMilliseconds(200) }, members, Everybody, Noon);
+        var died = Add(votes, Vote(9, 2) with { StoppedBy = Noon.AddMilliseconds(200) }, members, AllMembers, Noon);
 
         Assert.Equal(new NodeDied(Executor, Noon.AddMilliseconds(300)), died);
     }
@@ -95,7 +95,7 @@ public sealed class CrashVotesSpec
     public void Remembers_the_twenty_latest_crashes()
     {
         var votes = new CrashVotes();
-        for (var i = 100; i < 150; i++) Add(votes, Vote(i, 1), [new Incarnation(1)], Everybody, Noon);
+        for (var i = 100; i < 150; i++) Add(votes, Vote(i, 1), [new Incarnation(1)], AllMembers, Noon);
 
         Assert.Equal(20, votes.Dead.Count);
         Assert.Contains(votes.Dead, d => d.Node == new Incarnation(149));
@@ -105,7 +105,7 @@ public sealed class CrashVotesSpec
     private static NodeDied? Add(CrashVotes votes, PortRefused vote, IReadOnlyCollection<Incarnation> schedulers, IReadOnlyCollection<Incarnation> members, DateTimeOffset now)
     {
         var died = votes.Add(vote, schedulers, members, now);
-        if (died is not null) votes.Certify(died);
+        if (died is not null) votes.RecordDeath(died);
         return died;
     }
 

@@ -17,9 +17,9 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Nodes;
 
 /// <summary>The node directory of a single-node cluster.</summary>
-public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.WithFallback(StrictNode.Settings("cluster")), "directory", output)
+public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(NodeSettings.WithFallback(StrictNode.Settings("cluster")), "directory", output)
 {
-    private static readonly Config Node = ConfigurationFactory.ParseString(
+    private static readonly Config NodeSettings = ConfigurationFactory.ParseString(
         """
         akka.cluster.roles = [scheduler, executor, "name:n1", "tag:dc=eu", "setting:dcron.limits.cluster=10"]
         akka.loglevel = WARNING
@@ -29,7 +29,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
 
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
 
-    private Incarnation Here => new(Cluster.Get(Sys).SelfUniqueAddress.Uid);
+    private Incarnation OwnIncarnation => new(Cluster.Get(Sys).SelfUniqueAddress.Uid);
 
     private Member Self => Cluster.Get(Sys).State.Members.Single();
 
@@ -40,9 +40,9 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         directory.Tell(new TermKnown(4));
         directory.Tell(new TermKnown(3));
 
-        directory.Tell(Request(Here, stamp: 17));
+        directory.Tell(Request(OwnIncarnation, stamp: 17));
 
-        await ExpectMsgAsync(new Pulse(4, Here, 17));
+        await ExpectMsgAsync(new Pulse(4, OwnIncarnation, 17));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     {
         var directory = await StartAsync();
 
-        directory.Tell(Request(new Incarnation(Here.Value + 1), stamp: 17));
+        directory.Tell(Request(new Incarnation(OwnIncarnation.Value + 1), stamp: 17));
         directory.Tell(new AskTerm());
 
         await ExpectMsgAsync(new TermKnown(0));
@@ -67,7 +67,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
             : new ClusterEvent.MemberRemoved(Self.Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down);
 
         directory.Tell(gone);
-        directory.Tell(Request(Here, stamp: 17));
+        directory.Tell(Request(OwnIncarnation, stamp: 17));
         directory.Tell(new AskTerm());
 
         await ExpectMsgAsync(new TermKnown(0));
@@ -88,7 +88,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     public async Task Lists_a_node_with_its_roles_tags_and_load()
     {
         var directory = await StartAsync();
-        directory.Tell(Request(Here, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(40), Armed = 3, Running = 2, Queued = 1 });
+        directory.Tell(Request(OwnIncarnation, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(40), Armed = 3, Running = 2, Queued = 1 });
         await ExpectMsgAsync<Pulse>();
 
         var node = Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes);
@@ -106,7 +106,7 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         var directory = await StartAsync();
         foreach (var late in (int[])[0, 300, 900, 2000, 100, 700])
         {
-            directory.Tell(Request(Here, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(600 - late) });
+            directory.Tell(Request(OwnIncarnation, stamp: 1) with { Clock = clock.GetUtcNow().AddMilliseconds(600 - late) });
             await ExpectMsgAsync<Pulse>();
         }
 
@@ -123,17 +123,17 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         var directory = await StartAsync();
 
         directory.Tell(new ClusterEvent.UnreachableMember(Self));
-        Assert.Equal("unreachable", await StatusAsync(directory));
+        Assert.Equal("unreachable", await GetStatusAsync(directory));
         directory.Tell(new ClusterEvent.ReachableMember(Self));
 
-        Assert.Equal("up", await StatusAsync(directory));
+        Assert.Equal("up", await GetStatusAsync(directory));
     }
 
     [Fact]
     public async Task Warns_while_a_setting_differs_between_nodes()
     {
         var directory = await StartAsync();
-        var other = MemberOf("executor", "name:n2", "setting:dcron.limits.cluster=20");
+        var other = CreateMember("executor", "name:n2", "setting:dcron.limits.cluster=20");
 
         directory.Tell(new ClusterEvent.MemberUp(other));
 
@@ -157,9 +157,9 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         var directory = await StartAsync();
         var reloaded = new NodeProfile(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"]));
 
-        directory.Tell(new MemberReloaded(Here, reloaded));
-        directory.Tell(new MemberReloaded(Here, new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))));
-        directory.Tell(new ClusterEvent.MemberUp(MemberOf("scheduler", "name:restarted", "setting:dcron.limits.cluster=20")));
+        directory.Tell(new MemberReloaded(OwnIncarnation, reloaded));
+        directory.Tell(new MemberReloaded(OwnIncarnation, new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))));
+        directory.Tell(new ClusterEvent.MemberUp(CreateMember("scheduler", "name:restarted", "setting:dcron.limits.cluster=20")));
 
         var nodes = (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes;
         Assert.Equal("us", nodes[0].Tags["dc"]);
@@ -167,25 +167,25 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
     }
 
     // Akka's Member has no public constructor.
-    private Member MemberOf(params string[] roles)
+    private Member CreateMember(params string[] roles)
     {
         var address = new UniqueAddress(new Address("akka.tcp", Sys.Name, "10.0.0.9", 4053), 99);
         var create = typeof(Member).GetMethod("Create", BindingFlags.Static | BindingFlags.NonPublic, [typeof(UniqueAddress), typeof(int), typeof(MemberStatus), typeof(ImmutableHashSet<string>), typeof(AppVersion)])!;
         return (Member)create.Invoke(null, [address, 2, MemberStatus.Up, ImmutableHashSet.Create(roles), AppVersion.Zero])!;
     }
 
-    private static async Task<string> StatusAsync(IActorRef directory) =>
+    private static async Task<string> GetStatusAsync(IActorRef directory) =>
         Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Status;
 
     private PulseRequest Request(Incarnation from, long stamp) => new("n1", from, stamp, clock.GetUtcNow(), 0, 0, 0);
 
     private async Task<IActorRef> StartAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        await Cluster.Get(Sys).JoinAsync(Cluster.Get(Sys).SelfAddress, patience.Token);
+        using var timeout = new CancellationTokenSource(Patience);
+        await Cluster.Get(Sys).JoinAsync(Cluster.Get(Sys).SelfAddress, timeout.Token);
         var time = clock;
         var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(time)), ClusterPeers.DirectoryName);
-        await AwaitAssertAsync(async () => Assert.Equal("up", await StatusAsync(directory)), Patience);
+        await AwaitAssertAsync(async () => Assert.Equal("up", await GetStatusAsync(directory)), Patience);
         return directory;
     }
 }

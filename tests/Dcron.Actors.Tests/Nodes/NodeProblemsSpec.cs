@@ -19,7 +19,7 @@ public sealed class NodeProblemsSpec
     [Fact]
     public void A_cause_is_one_short_line_without_control_characters()
     {
-        var cause = NodeProblems.Of(shim: null, profile: null, crontabs: "a\n\e[2J" + new string('x', 5000))["crontabs"];
+        var cause = NodeProblems.Create(shim: null, profile: null, crontabs: "a\n\e[2J" + new string('x', 5000))["crontabs"];
 
         Assert.Matches(@"\Aa  \[2Jx+\.\.\.\z", cause);
         Assert.Equal(NodeProblems.MaxLength, cause.Length);
@@ -29,7 +29,7 @@ public sealed class NodeProblemsSpec
     public void A_large_list_keeps_all_problems_but_only_the_first_causes()
     {
         var healthy = new NodeView("n", "127.0.0.1:4053", [], NodeRoles.TagsOf([]), "up", null, null, null, null);
-        var affected = healthy with { Problems = NodeProblems.Of(shim: "bad", profile: null) };
+        var affected = healthy with { Problems = NodeProblems.Create(shim: "bad", profile: null) };
 
         var listed = NodeProblems.LimitCauses([.. Enumerable.Repeat(healthy, 100), .. Enumerable.Repeat(affected, 100)]);
 

@@ -15,8 +15,8 @@ public sealed class SplitWatchSpec : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
-        foreach (var node in nodes.Values) await Cluster.Get(node).JoinAsync(Cluster.Get(nodes["s1"]).SelfAddress, patience.Token);
+        using var timeout = new CancellationTokenSource(Patience);
+        foreach (var node in nodes.Values) await Cluster.Get(node).JoinAsync(Cluster.Get(nodes["s1"]).SelfAddress, timeout.Token);
         foreach (var node in nodes.Values) await UntilAsync(() => Cluster.Get(node).State.Members.Count(m => m.Status == MemberStatus.Up) == nodes.Count, "all know all");
     }
 
@@ -29,12 +29,12 @@ public sealed class SplitWatchSpec : IAsyncLifetime
     [Fact]
     public async Task Downs_only_the_node_that_several_others_cannot_reach()
     {
-        foreach (var deaf in new[] { "s1", "s2", "e2" }) await BreakAsync("e1", deaf);
+        foreach (var deaf in new[] { "s1", "s2", "e2" }) await BreakLinkAsync("e1", deaf);
 
         await UntilAsync(() => Cluster.Get(nodes["e1"]).IsTerminated, "the node that they do not hear has ended");
         foreach (var name in new[] { "s1", "s2", "s3", "e2" })
         {
-            await UntilAsync(() => Members(name) == "e2 s1 s2 s3", $"{name} lives on with the others");
+            await UntilAsync(() => GetMemberNames(name) == "e2 s1 s2 s3", $"{name} lives on with the others");
             Assert.False(Cluster.Get(nodes[name]).IsTerminated);
         }
     }
@@ -51,13 +51,13 @@ public sealed class SplitWatchSpec : IAsyncLifetime
         }
         """).WithFallback(StrictNode.Settings("cluster")));
 
-    private async Task BreakAsync(string one, string other)
+    private async Task BreakLinkAsync(string one, string other)
     {
         var transport = ((IRemoteActorRefProvider)((ExtendedActorSystem)nodes[one]).Provider).Transport;
         Assert.True(await transport.ManagementCommand(new SetThrottle(Cluster.Get(nodes[other]).SelfAddress, ThrottleTransportAdapter.Direction.Both, Blackhole.Instance)));
     }
 
-    private string Members(string node) =>
+    private string GetMemberNames(string node) =>
         string.Join(' ', Cluster.Get(nodes[node]).State.Members.Select(m => m.Roles.Single(r => r.StartsWith("name:", StringComparison.Ordinal))["name:".Length..]).Order(StringComparer.Ordinal));
 
     private static Task UntilAsync(Func<bool> isTrue, string what) => Until.TrueAsync(what, isTrue);

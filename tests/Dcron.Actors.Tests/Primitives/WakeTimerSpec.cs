@@ -13,7 +13,7 @@ public sealed class WakeTimerSpec : TestKit
     private readonly TestProbe actor;
     private readonly WakeTimer timer;
 
-    public WakeTimerSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "wake", output)
+    public WakeTimerSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "wake", output)
     {
         actor = CreateTestProbe();
         timer = new WakeTimer(clock, actor.Ref);
@@ -25,23 +25,23 @@ public sealed class WakeTimerSpec : TestKit
         using var punctual = WakeTimer.Punctual(TimeProvider.System, actor.Ref);
         for (var i = 0; i < 3; i++)
         {
-            punctual.At(null);
+            punctual.WakeAt(null);
             var instant = TimeProvider.System.GetUtcNow().AddMilliseconds(10);
-            punctual.At(instant);
+            punctual.WakeAt(instant);
 
             await actor.ExpectMsgAsync<Wake>();
             Assert.True(TimeProvider.System.GetUtcNow().AddMilliseconds(1) >= instant);
-            await NothingCameAsync();
+            await AssertNoMessageAsync();
         }
     }
 
     [Fact]
     public async Task Does_not_fire_before_its_time()
     {
-        timer.At(Noon.AddSeconds(10).AddTicks(1));
+        timer.WakeAt(Noon.AddSeconds(10).AddTicks(1));
 
         clock.Advance(TimeSpan.FromSeconds(10));
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
         clock.Advance(TimeSpan.FromMilliseconds(1));
 
         await actor.ExpectMsgAsync<Wake>();
@@ -50,7 +50,7 @@ public sealed class WakeTimerSpec : TestKit
     [Fact]
     public async Task Fires_immediately_for_a_time_in_the_past()
     {
-        timer.At(Noon.AddSeconds(-10));
+        timer.WakeAt(Noon.AddSeconds(-10));
 
         clock.Advance(TimeSpan.Zero);
 
@@ -60,7 +60,7 @@ public sealed class WakeTimerSpec : TestKit
     [Fact]
     public async Task Fires_after_the_maximum_wait_for_a_distant_time()
     {
-        timer.At(Noon.AddDays(1));
+        timer.WakeAt(Noon.AddDays(1));
 
         clock.Advance(WakeTimer.LongestWait);
 
@@ -70,28 +70,28 @@ public sealed class WakeTimerSpec : TestKit
     [Fact]
     public async Task Setting_or_clearing_the_time_cancels_the_previous_one()
     {
-        timer.At(Noon.AddSeconds(1));
-        timer.At(Noon.AddSeconds(5));
+        timer.WakeAt(Noon.AddSeconds(1));
+        timer.WakeAt(Noon.AddSeconds(5));
         clock.Advance(TimeSpan.FromSeconds(2));
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
 
-        timer.At(null);
+        timer.WakeAt(null);
         clock.Advance(TimeSpan.FromDays(1));
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
     }
 
     [Fact]
     public async Task Fires_only_once()
     {
-        timer.At(Noon.AddSeconds(1));
+        timer.WakeAt(Noon.AddSeconds(1));
 
         clock.Advance(TimeSpan.FromMinutes(1));
 
         await actor.ExpectMsgAsync<Wake>();
-        await NothingCameAsync();
+        await AssertNoMessageAsync();
     }
 
-    private async Task NothingCameAsync()
+    private async Task AssertNoMessageAsync()
     {
         var fence = new object();
         actor.Ref.Tell(fence, Akka.Actor.ActorRefs.NoSender);

@@ -4,18 +4,18 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using static Dcron.Actors.Tests.Projection.SomeJobs;
+using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 
 public sealed class JobReadModelSpec
 {
-    private static readonly JobReadModel Some = Picture(
-        Job("alpha", "pg_dump --all | gzip", "Nightly BACKUP", ("team", "pay")).NextIn(30).Ended(Outcome.Failed, 5),
-        Job("bravo", null, "", ("team", "web")).NextIn(10).Ended(Outcome.Succeeded, 1).On("n1", AttemptState.Running),
-        Job("charlie").NextIn(20).Paused().On("n2", AttemptState.Running),
-        Job("delta", "backup.sh").Ended(Outcome.Succeeded, 9),
-        Job("echo").NextIn(20).On("n2", AttemptState.Armed));
+    private static readonly JobReadModel SampleModel = CreateReadModel(
+        Job("alpha", "pg_dump --all | gzip", "Nightly BACKUP", ("team", "pay")).WithNextDueIn(30).WithLastOutcome(Outcome.Failed, 5),
+        Job("bravo", null, "", ("team", "web")).WithNextDueIn(10).WithLastOutcome(Outcome.Succeeded, 1).WithAttemptOn("n1", AttemptState.Running),
+        Job("charlie").WithNextDueIn(20).Paused().WithAttemptOn("n2", AttemptState.Running),
+        Job("delta", "backup.sh").WithLastOutcome(Outcome.Succeeded, 9),
+        Job("echo").WithNextDueIn(20).WithAttemptOn("n2", AttemptState.Armed));
 
     [Theory]
     [InlineData("backup", "alpha delta")]
@@ -26,19 +26,19 @@ public sealed class JobReadModelSpec
     [InlineData("  ", "alpha bravo charlie delta echo")]
     [InlineData("nothing has this", "")]
     public void Text_search_matches_jobs_that_contain_all_words(string text, string expected) =>
-        Assert.Equal(expected, Found(JobQuery.All with { Text = text }));
+        Assert.Equal(expected, SelectNames(JobQuery.All with { Text = text }));
 
     [Fact]
     public void Filters_by_label_state_outcome_and_node()
     {
-        Assert.Equal("alpha", Found(JobQuery.All with { Label = new JobLabel("team", "pay") }));
-        Assert.Equal("charlie", Found(JobQuery.All with { State = "paused" }));
-        Assert.Equal("bravo", Found(JobQuery.All with { State = "running" }));
-        Assert.Equal("bravo delta", Found(JobQuery.All with { Outcome = "succeeded" }));
-        Assert.Equal("charlie echo", Found(JobQuery.All with { Node = "n2" }));
-        Assert.Equal("", Found(JobQuery.All with { Node = "n2", State = "running" }));
-        Assert.Equal("", Found(JobQuery.All with { State = "asleep" }));
-        Assert.Equal("", Found(JobQuery.All with { Outcome = "splendid" }));
+        Assert.Equal("alpha", SelectNames(JobQuery.All with { Label = new JobLabel("team", "pay") }));
+        Assert.Equal("charlie", SelectNames(JobQuery.All with { State = "paused" }));
+        Assert.Equal("bravo", SelectNames(JobQuery.All with { State = "running" }));
+        Assert.Equal("bravo delta", SelectNames(JobQuery.All with { Outcome = "succeeded" }));
+        Assert.Equal("charlie echo", SelectNames(JobQuery.All with { Node = "n2" }));
+        Assert.Equal("", SelectNames(JobQuery.All with { Node = "n2", State = "running" }));
+        Assert.Equal("", SelectNames(JobQuery.All with { State = "asleep" }));
+        Assert.Equal("", SelectNames(JobQuery.All with { Outcome = "splendid" }));
     }
 
     [Theory]
@@ -50,31 +50,31 @@ public sealed class JobReadModelSpec
     [InlineData(JobSort.Last, false, "delta alpha bravo charlie echo")]
     [InlineData(JobSort.State, false, "bravo alpha echo charlie delta")]
     public void Sorts_by_key_then_name_with_missing_times_last(JobSort sort, bool descending, string expected) =>
-        Assert.Equal(expected, Found(JobQuery.All with { Sort = sort, Descending = descending }));
+        Assert.Equal(expected, SelectNames(JobQuery.All with { Sort = sort, Descending = descending }));
 
     [Fact]
-    public void Running_jobs_include_paused_jobs_with_a_running_attempt() => Assert.Equal("bravo charlie", Names(Some.Running));
+    public void Running_jobs_include_paused_jobs_with_a_running_attempt() => Assert.Equal("bravo charlie", Names(SampleModel.Running));
 
     [Fact]
     public void Finds_a_job_only_by_its_exact_name()
     {
-        foreach (var job in Some.Jobs) Assert.Same(job, Some.Find(job.Definition.Name));
-        foreach (var name in (string[])["a", "bravo-2", "zulu"]) Assert.Null(Some.Find(JobId.Of(name)));
+        foreach (var job in SampleModel.Jobs) Assert.Same(job, SampleModel.Find(job.Definition.Name));
+        foreach (var name in (string[])["a", "bravo-2", "zulu"]) Assert.Null(SampleModel.Find(JobId.Of(name)));
     }
 
     [Fact]
     public void Paging_by_offset_or_by_cursor_returns_the_whole_list() =>
         Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Seeded().Sample((count, sort, descending, limit, distinct) =>
         {
-            var picture = Picture([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").NextIn(i % distinct).Ended(Outcome.Failed, i / distinct))]);
+            var readModel = CreateReadModel([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").WithNextDueIn(i % distinct).WithLastOutcome(Outcome.Failed, i / distinct))]);
             var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
-            var whole = Names(picture.Select(query, 0, 100).Items);
+            var whole = Names(readModel.Select(query, 0, 100).Items);
 
             var (byOffset, byPlace) = (new List<JobView>(), new List<JobView>());
-            for (var offset = 0; offset < count; offset += limit) byOffset.AddRange(picture.Select(query, offset, limit).Items);
+            for (var offset = 0; offset < count; offset += limit) byOffset.AddRange(readModel.Select(query, offset, limit).Items);
             for (JobPlace? place = null; place is not null || byPlace.Count == 0;)
             {
-                var part = picture.Select(query, place, limit);
+                var part = readModel.Select(query, place, limit);
                 Assert.Equal(count, part.Total);
                 byPlace.AddRange(part.Items);
                 if ((place = part.Next) is null) break;
@@ -90,15 +90,15 @@ public sealed class JobReadModelSpec
     public void Paging_continues_after_the_cursors_job_is_deleted(bool descending, string expected)
     {
         var place = new JobPlace(0, JobId.Of("bravo"));
-        var left = Picture(Job("alpha"), Job("charlie"), Job("delta"));
+        var left = CreateReadModel(Job("alpha"), Job("charlie"), Job("delta"));
         Assert.Equal(expected, Names(left.Select(JobQuery.All with { Descending = descending }, place, 10).Items));
     }
 
-    private static JobReadModel Picture(params JobView[] jobs) => JobReadModel.Of(jobs.Reverse(), 1, complete: true, staleSince: null);
+    private static JobReadModel CreateReadModel(params JobView[] jobs) => JobReadModel.Create(jobs.Reverse(), 1, complete: true, staleSince: null);
 
-    private static string Found(JobQuery query)
+    private static string SelectNames(JobQuery query)
     {
-        var selection = Some.Select(query, 0, 100);
+        var selection = SampleModel.Select(query, 0, 100);
         Assert.Equal(selection.Total, selection.Items.Count);
         return Names(selection.Items);
     }

@@ -2,7 +2,7 @@ using CsCheck;
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using static Dcron.Actors.Tests.Projection.SomeJobs;
+using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 

@@ -9,7 +9,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
-using static Dcron.Actors.Tests.Projection.SomeJobs;
+using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 
@@ -20,7 +20,7 @@ public sealed class ProjectionActorSpec : TestKit
     private readonly JobProjection projection;
     private readonly TestProbe scheduler;
     private readonly IActorRef actor;
-    private long number;
+    private long updateNumber;
 
     public ProjectionActorSpec(ITestOutputHelper output) : base(Store.Settings, "projection", output)
     {
@@ -35,54 +35,54 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Is_complete_once_every_partition_has_sent_all_its_jobs()
     {
-        var (first, second) = (Of(0), Of(1));
-        Tell(1, second, partition: 1, partitions: 2);
-        await ShownAsync(p => p.Count == second.Length && !p.Complete);
-        Tell(1, first[..1], partition: 0, partitions: 2, whole: false);
-        Tell(2, first[1..], partition: 0, partitions: 2);
+        var (first, second) = (JobsInPartition(0), JobsInPartition(1));
+        SendUpdate(1, second, partition: 1, partitions: 2);
+        await AwaitReadModelAsync(p => p.Count == second.Length && !p.Complete);
+        SendUpdate(1, first[..1], partition: 0, partitions: 2, whole: false);
+        SendUpdate(2, first[1..], partition: 0, partitions: 2);
 
-        Assert.Equal("a b c d e f", Names((await ShownAsync(p => p.Complete)).Jobs));
+        Assert.Equal("a b c d e f", Names((await AwaitReadModelAsync(p => p.Complete)).Jobs));
 
-        static JobView[] Of(int partition) => [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.PartitionOf(2) == partition)];
+        static JobView[] JobsInPartition(int partition) => [.. "abcdef".Select(c => Job($"{c}")).Where(j => j.Definition.Name.PartitionOf(2) == partition)];
     }
 
     [Fact]
     public async Task Applies_updates_and_deletions()
     {
-        await KnowsAsync(Job("a"), Job("b"), Job("c"));
+        await LoadJobsAsync(Job("a"), Job("b"), Job("c"));
 
-        Tell(++number, [Job("b").Paused(), Job("d")], gone: ["a"]);
+        SendUpdate(++updateNumber, [Job("b").Paused(), Job("d")], gone: ["a"]);
 
-        var picture = await ShownAsync(p => p.Find(JobId.Of("d")) is not null);
-        Assert.Equal("b c d", Names(picture.Jobs));
-        Assert.Equal("paused", picture.Find(JobId.Of("b"))!.State);
+        var readModel = await AwaitReadModelAsync(p => p.Find(JobId.Of("d")) is not null);
+        Assert.Equal("b c d", Names(readModel.Jobs));
+        Assert.Equal("paused", readModel.Find(JobId.Of("b"))!.State);
     }
 
     [Fact]
     public async Task Keeps_a_deleted_jobs_open_executions_until_an_update_clears_them()
     {
-        await KnowsAsync(Job("a").On("n1", AttemptState.Running), Job("b"));
+        await LoadJobsAsync(Job("a").WithAttemptOn("n1", AttemptState.Running), Job("b"));
         var open = projection.Current.Find(JobId.Of("a"))!.Open;
 
-        Tell(++number, [], gone: ["a"], left: open);
-        Assert.Equal(open, (await ShownAsync(p => p.Count == 1)).Open);
+        SendUpdate(++updateNumber, [], gone: ["a"], left: open);
+        Assert.Equal(open, (await AwaitReadModelAsync(p => p.Count == 1)).Open);
         Assert.True(projection.Current.IsOpen(open[0].Id));
-        Tell(1, [Job("b")]);
+        SendUpdate(1, [Job("b")]);
 
-        Assert.Empty((await ShownAsync(p => !p.IsOpen(open[0].Id))).Open);
+        Assert.Empty((await AwaitReadModelAsync(p => !p.IsOpen(open[0].Id))).Open);
     }
 
     [Fact]
     public async Task Tracks_finished_executions_that_may_not_be_fully_recorded()
     {
-        await KnowsAsync(Job("a"));
+        await LoadJobsAsync(Job("a"));
         var (a, gone) = (ExecutionId.Scheduled(JobId.Of("a"), Noon), ExecutionId.Scheduled(JobId.Of("gone"), Noon));
 
-        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
-        Assert.True((await ShownAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
-        Tell(++number, [Job("a")], gone: ["gone"]);
+        actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
+        Assert.True((await AwaitReadModelAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
+        SendUpdate(++updateNumber, [Job("a")], gone: ["gone"]);
 
-        Assert.False((await ShownAsync(p => !p.IsUnsettled(a))).IsUnsettled(gone));
+        Assert.False((await AwaitReadModelAsync(p => !p.IsUnsettled(a))).IsUnsettled(gone));
     }
 
     [Fact]
@@ -90,13 +90,13 @@ public sealed class ProjectionActorSpec : TestKit
     {
         var (mine, others) = (Job("a"), Job("b"));
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
-        Tell(1, [mine], partition: PartitionOf(mine), partitions: 2);
-        Tell(1, [others], partition: PartitionOf(others), partitions: 2);
-        await ShownAsync(p => p is { Complete: true, Count: 2 });
+        SendUpdate(1, [mine], partition: PartitionOf(mine), partitions: 2);
+        SendUpdate(1, [others], partition: PartitionOf(others), partitions: 2);
+        await AwaitReadModelAsync(p => p is { Complete: true, Count: 2 });
 
-        Tell(2, [], gone: ["a", "b"], partition: PartitionOf(mine), partitions: 2);
+        SendUpdate(2, [], gone: ["a", "b"], partition: PartitionOf(mine), partitions: 2);
 
-        Assert.Equal("b", Names((await ShownAsync(p => p.Count < 2)).Jobs));
+        Assert.Equal("b", Names((await AwaitReadModelAsync(p => p.Count < 2)).Jobs));
 
         static int PartitionOf(JobView job) => job.Definition.Name.PartitionOf(2);
     }
@@ -104,61 +104,61 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Reloads_after_a_gap_and_drops_jobs_that_are_not_resent()
     {
-        await KnowsAsync(Job("a"), Job("b"));
+        await LoadJobsAsync(Job("a"), Job("b"));
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Anew.IsEmpty: true });
 
-        Tell(number + 2, [Job("x")]);
+        SendUpdate(updateNumber + 2, [Job("x")]);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Anew: [0] });
-        Tell(number + 3, [Job("y")]);
-        Tell(1, [Job("b")], whole: false);
-        Tell(2, [Job("c")]);
+        SendUpdate(updateNumber + 3, [Job("y")]);
+        SendUpdate(1, [Job("b")], whole: false);
+        SendUpdate(2, [Job("c")]);
 
-        Assert.Equal("b c", Names((await ShownAsync(p => p.Find(JobId.Of("c")) is not null && p.Count == 2)).Jobs));
+        Assert.Equal("b c", Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null && p.Count == 2)).Jobs));
     }
 
     [Fact]
     public async Task Ignores_updates_from_an_earlier_term()
     {
-        await KnowsAsync(Job("a"));
-        Tell(1, [Job("b")], term: 4);
-        Tell(2, [Job("old")]);
-        Tell(2, [Job("c")], term: 4);
+        await LoadJobsAsync(Job("a"));
+        SendUpdate(1, [Job("b")], term: 4);
+        SendUpdate(2, [Job("old")]);
+        SendUpdate(2, [Job("c")], term: 4);
 
-        Assert.Equal("b c", Names((await ShownAsync(p => p.Find(JobId.Of("c")) is not null)).Jobs));
+        Assert.Equal("b c", Names((await AwaitReadModelAsync(p => p.Find(JobId.Of("c")) is not null)).Jobs));
     }
 
     [Fact]
     public async Task Reports_since_when_it_is_stale()
     {
-        await KnowsAsync(Job("a"));
+        await LoadJobsAsync(Job("a"));
 
-        var stale = await ShownAsync(p => p.StaleSince is not null);
+        var stale = await AwaitReadModelAsync(p => p.StaleSince is not null);
         Assert.Equal((Noon, "a"), (stale.StaleSince, Names(stale.Jobs)));
         Assert.Same(projection.Current, await projection.FreshAsync(Cancel));
 
-        Tell(++number, []);
-        await ShownAsync(p => p.StaleSince is null);
+        SendUpdate(++updateNumber, []);
+        await AwaitReadModelAsync(p => p.StaleSince is null);
     }
 
     [Fact]
     public async Task Drops_next_due_times_that_have_passed()
     {
-        await KnowsAsync(Job("a") with { Next = [Noon.AddSeconds(2), Noon.AddSeconds(4)] });
+        await LoadJobsAsync(Job("a") with { Next = [Noon.AddSeconds(2), Noon.AddSeconds(4)] });
 
-        await ShownAsync(p => p.Jobs[0].Next[0] == Noon.AddSeconds(4));
+        await AwaitReadModelAsync(p => p.Jobs[0].Next[0] == Noon.AddSeconds(4));
         Assert.Single(projection.Current.Jobs[0].Next);
     }
 
     [Fact]
     public async Task A_read_waits_for_changes_made_through_this_node()
     {
-        await KnowsAsync(Job("a"));
-        projection.NoteChange();
+        await LoadJobsAsync(Job("a"));
+        projection.RecordChange();
 
         var reading = projection.FreshAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
         Assert.False(reading.IsCompleted);
-        Tell(++number, [Job("b")], mark: 1);
+        SendUpdate(++updateNumber, [Job("b")], mark: 1);
 
         Assert.Equal("a b", Names((await reading).Jobs));
         Assert.True(projection.FreshAsync(Cancel).IsCompleted);
@@ -171,8 +171,8 @@ public sealed class ProjectionActorSpec : TestKit
         clock.Advance(TimeSpan.FromSeconds(11));
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => first);
 
-        await KnowsAsync(Job("a"));
-        projection.NoteChange();
+        await LoadJobsAsync(Job("a"));
+        projection.RecordChange();
         var reading = projection.FreshAsync(Cancel);
         clock.Advance(TimeSpan.FromSeconds(3));
         Assert.Equal("a", Names((await reading).Jobs));
@@ -181,13 +181,13 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Requests_withheld_updates_on_a_read_but_not_on_every_read()
     {
-        await KnowsAsync(Job("a"));
-        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [], []) { Whole = true, Withheld = 100 }, TestActor);
+        await LoadJobsAsync(Job("a"));
+        actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [], []) { Whole = true, Withheld = 100 }, TestActor);
         await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
 
         var reading = projection.FreshAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
-        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
+        actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
 
         Assert.Equal("a b", Names((await reading).Jobs));
         Assert.True(projection.FreshAsync(Cancel).IsCompleted);
@@ -206,28 +206,28 @@ public sealed class ProjectionActorSpec : TestKit
         Assert.Equal("a", Names((await reading).Jobs));
     }
 
-    private void Tell(
+    private void SendUpdate(
         long count, JobView[] jobs, string[]? gone = null, int partition = 0, int partitions = 1, long term = 3, bool whole = true, long mark = 0,
         ImmutableArray<ExecutionView>? left = null)
     {
-        var told = new JobsUpdate(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
-        actor.Tell(told with { Whole = whole, Mark = mark, Left = left ?? [] }, TestActor);
+        var update = new JobsUpdate(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
+        actor.Tell(update with { Whole = whole, Mark = mark, Left = left ?? [] }, TestActor);
     }
 
-    private async Task KnowsAsync(params JobView[] jobs)
+    private async Task LoadJobsAsync(params JobView[] jobs)
     {
-        Tell(number = 1, jobs);
-        await ShownAsync(p => p.Complete && p.Count == jobs.Length);
+        SendUpdate(updateNumber = 1, jobs);
+        await AwaitReadModelAsync(p => p.Complete && p.Count == jobs.Length);
     }
 
     /// <summary>Advances the clock until the read model satisfies the condition.</summary>
-    private async Task<JobReadModel> ShownAsync(Func<JobReadModel, bool> isSo)
+    private async Task<JobReadModel> AwaitReadModelAsync(Func<JobReadModel, bool> condition)
     {
-        for (var steps = 0; !isSo(projection.Current); steps++)
+        for (var steps = 0; !condition(projection.Current); steps++)
         {
             Assert.True(steps < 100, "No such picture came.");
             await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
-            if (isSo(projection.Current)) break;
+            if (condition(projection.Current)) break;
             clock.Advance(TimeSpan.FromMilliseconds(250));
         }
 

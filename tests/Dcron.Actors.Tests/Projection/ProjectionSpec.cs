@@ -8,12 +8,12 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using static Dcron.Actors.Tests.Projection.SomeJobs;
+using static Dcron.Actors.Tests.Projection.SampleJobViews;
 
 namespace Dcron.Actors.Tests.Projection;
 
 /// <summary>An API node's read model with a real scheduler.</summary>
-public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -23,7 +23,7 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
         await JoinAsync();
         await StartDirectoryAsync();
         var scheduler = StartScheduler();
-        await ShowAsync(scheduler);
+        await GetSchedulerStatusAsync(scheduler);
         var (projection, clock) = (new JobProjection(TimeSpan.FromSeconds(60), Clock), Clock);
         var proxy = Sys.ActorOf(Props.Create(() => new Proxy(scheduler)));
         Sys.ActorOf(Props.Create(() => new ProjectionActor(projection, proxy, clock)));
@@ -39,7 +39,7 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : OneNode(output)
         scheduler = StartScheduler();
         proxy.Tell(scheduler);
         Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Delete(JobId.Of("j3")), Cancel));
-        await UntilAsync(scheduler, () => Task.FromResult(projection.Current is { Complete: true, StaleSince: null, Count: 9 }), "the picture is that of the new term");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(projection.Current is { Complete: true, StaleSince: null, Count: 9 }), "the picture is that of the new term");
         Assert.Equal("j0 j1 j2 j4 j5 j6 j7 j8 j9", Names(projection.Current.Jobs));
     }
 

@@ -15,47 +15,47 @@ namespace Dcron.Actors.Tests.Remoting;
 public sealed class BadPeersSpec : TlsTest
 {
     /// <summary>A truncated TLS record.</summary>
-    private static readonly byte[] HalfAHello = [0x16, 0x03, 0x03, 0x02, 0x00, 0x01];
+    private static readonly byte[] TruncatedHello = [0x16, 0x03, 0x03, 0x02, 0x00, 0x01];
 
     [Fact]
     public async Task Rejects_plaintext_peers_and_foreign_or_expired_certificates()
     {
-        var first = await FoundAsync();
+        var first = await BootstrapClusterAsync();
         (NodeCredentials? Credentials, string Why)[] strangers =
         [
             (null, "If that node has no certificate, add it with dcrond join"),
-            (Issue("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), ": its certificate was issued by an untrusted CA"),
-            (Issue("old", "scheduler", daysAgo: 100), ": the certificate of old expired"),
+            (IssueCredentials("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), ": its certificate was issued by an untrusted CA"),
+            (IssueCredentials("old", "scheduler", daysAgo: 100), ": the certificate of old expired"),
         ];
         foreach (var (credentials, why) in strangers)
         {
             var stranger = Start(credentials);
             stranger.Cluster.Join(first.Address);
-            await first.UntilRefusedAsync(why, () => stranger.Select(first).Tell(new AskNodes()));
-            await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () => first.Select(stranger).Tell(new AskNodes()));
-            Assert.Empty(stranger.Heard);
+            await first.UntilRefusedAsync(why, () => stranger.SelectActor(first).Tell(new AskNodes()));
+            await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () => first.SelectActor(stranger).Tell(new AskNodes()));
+            Assert.Empty(stranger.Received);
             await stranger.System.Terminate();
         }
 
         await Start("second", "executor").JoinAsync(first);
         Assert.Equal(2, first.Cluster.State.Members.Count);
-        Assert.Empty(first.Heard);
+        Assert.Empty(first.Received);
     }
 
     [Fact]
     public async Task Disconnects_callers_with_no_certificate_or_invalid_frames()
     {
-        var first = await FoundAsync();
-        var member = Issue("web", "executor").Certificate;
+        var first = await BootstrapClusterAsync();
+        var member = IssueCredentials("web", "executor").Certificate;
 
-        await CallAsync(first, null, [0, 0, 0, 0]);
+        await SendAndExpectDisconnectAsync(first, null, [0, 0, 0, 0]);
         await first.UntilRefusedAsync("Rejected a connection from 127.0.0.1: it presented no certificate.");
-        await CallAsync(first, member, [255, 255, 255, 255]);
+        await SendAndExpectDisconnectAsync(first, member, [255, 255, 255, 255]);
         await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it sent a frame of 4294967295 bytes");
-        await CallAsync(first, member, [2, 0, 0, 0, 255, 255]);
+        await SendAndExpectDisconnectAsync(first, member, [2, 0, 0, 0, 255, 255]);
         await first.UntilRefusedAsync("it sent data that is not an Akka remoting frame");
         // A well-formed frame with a delivery, an envelope and an empty message.
-        await CallAsync(first, member, [6, 0, 0, 0, 0x0a, 4, 0x12, 2, 0x12, 0]);
+        await SendAndExpectDisconnectAsync(first, member, [6, 0, 0, 0, 0x0a, 4, 0x12, 2, 0x12, 0]);
         await first.UntilRefusedAsync("it sent a message before identifying itself");
 
         await Start("second", "executor").JoinAsync(first);
@@ -66,12 +66,12 @@ public sealed class BadPeersSpec : TlsTest
     {
         var first = Start("first", "scheduler", "akka.remote.dot-netty.tcp.connection-timeout = 10m");
         Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
-        using (var dying = await ConnectAsync(first)) await DieAsync(dying);
+        using (var dying = await ConnectAsync(first)) await AbortHandshakeAsync(dying);
         List<Socket> silent = [];
-        while (silent.Count <= SocketTransport.MaxCallers) silent.Add(await ConnectAsync(first));
+        while (silent.Count <= SocketTransport.MaxPendingHandshakes) silent.Add(await ConnectAsync(first));
 
-        await UntilHungUpAsync(new NetworkStream(silent[0]));
-        await Start("second", "executor").ReachAsync(first);
+        await ExpectDisconnectAsync(new NetworkStream(silent[0]));
+        await Start("second", "executor").PingAsync(first);
 
         Assert.Empty(first.Log);
         silent.ForEach(socket => socket.Dispose());
@@ -80,7 +80,7 @@ public sealed class BadPeersSpec : TlsTest
     [Fact]
     public async Task Survives_other_listeners_on_a_dead_members_port()
     {
-        var first = await FoundAsync();
+        var first = await BootstrapClusterAsync();
         var dead = Start("second", "scheduler");
         await dead.JoinAsync(first);
         await dead.System.Terminate();
@@ -89,19 +89,19 @@ public sealed class BadPeersSpec : TlsTest
         using (var stranger = new TcpListener(IPAddress.Loopback, dead.Port))
         {
             stranger.Start();
-            using (var dying = await HearHelloAsync(stranger)) await DieAsync(dying);
+            using (var dying = await AcceptClientHelloAsync(stranger)) await AbortHandshakeAsync(dying);
             await first.UntilRefusedAsync($"{dead.Port} did not complete the TLS handshake");
-            using var web = await HearHelloAsync(stranger);
+            using var web = await AcceptClientHelloAsync(stranger);
             await web.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
             await first.UntilRefusedAsync($"{dead.Port} was rejected: TLS failed");
         }
 
         var other = Start("web", "executor", there);
-        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () => first.Select(dead).Tell(new AskNodes()));
-        Assert.Empty(other.Heard);
+        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () => first.SelectActor(dead).Tell(new AskNodes()));
+        Assert.Empty(other.Received);
         await other.System.Terminate();
 
-        await first.ReachAsync(Start("second", "scheduler", there));
+        await first.PingAsync(Start("second", "scheduler", there));
         Assert.Null(CoordinatedShutdown.Get(first.System).ShutdownReason);
     }
 
@@ -112,20 +112,20 @@ public sealed class BadPeersSpec : TlsTest
         return socket;
     }
 
-    private static async Task<Socket> HearHelloAsync(TcpListener listener)
+    private static async Task<Socket> AcceptClientHelloAsync(TcpListener listener)
     {
         var socket = await listener.AcceptSocketAsync().WaitAsync(Patience, TimeProvider.System);
         await socket.ReceiveAsync(new byte[1]);
         return socket;
     }
 
-    private static async Task DieAsync(Socket socket)
+    private static async Task AbortHandshakeAsync(Socket socket)
     {
-        await socket.SendAsync(HalfAHello);
+        await socket.SendAsync(TruncatedHello);
         socket.LingerState = new LingerOption(enable: true, seconds: 0);
     }
 
-    private static async Task CallAsync(TlsNode node, X509Certificate2? certificate, byte[] bytes)
+    private static async Task SendAndExpectDisconnectAsync(TlsNode node, X509Certificate2? certificate, byte[] bytes)
     {
         await using var tls = new SslStream(new NetworkStream(await ConnectAsync(node), ownsSocket: true));
         try
@@ -142,9 +142,9 @@ public sealed class BadPeersSpec : TlsTest
             return; // the node has already disconnected
         }
 
-        await UntilHungUpAsync(tls);
+        await ExpectDisconnectAsync(tls);
     }
 
-    private static async Task UntilHungUpAsync(Stream stream) =>
+    private static async Task ExpectDisconnectAsync(Stream stream) =>
         await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(Patience, TimeProvider.System));
 }

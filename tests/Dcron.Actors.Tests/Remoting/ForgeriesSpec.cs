@@ -20,7 +20,7 @@ public sealed class ForgeriesSpec : TlsTest
     [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not include its host name 127.0.0.2")]
     public async Task Rejects_a_join_with_an_uncertified_role_name_or_host(string lie, string why)
     {
-        var (first, liar) = (await FoundAsync(), Start("web", "executor", lie));
+        var (first, liar) = (await BootstrapClusterAsync(), Start("web", "executor", lie));
 
         liar.Cluster.Join(first.Address);
 
@@ -38,21 +38,21 @@ public sealed class ForgeriesSpec : TlsTest
         honest.Cluster.Join(liar.Address);
 
         await honest.UntilRefusedAsync("Rejected node web (127.0.0.1): it has the role scheduler");
-        await liar.UntilRefusedAsync("closed the connection without responding", () => liar.Select(honest).Tell(new Departing()));
+        await liar.UntilRefusedAsync("closed the connection without responding", () => liar.SelectActor(honest).Tell(new Departing()));
     }
 
     [Fact]
     public async Task Accepts_only_an_executors_own_reports_regardless_of_wrapping()
     {
-        var (first, web) = (await FoundAsync(), Start("web", "executor"));
+        var (first, web) = (await BootstrapClusterAsync(), Start("web", "executor"));
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
-        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.Keeper(first)), PoisonPill.Instance, manager), "scheduler");
+        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.InboxActor(first)), PoisonPill.Instance, manager), "scheduler");
         first.System.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")), "proxy");
         var mediator = DistributedPubSub.Get(first.System).Mediator;
         mediator.Tell(new Put(first.Inbox));
         await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), Patience);
         await web.JoinAsync(first);
-        var (own, inbox, proxy) = (new Incarnation(web.Cluster.SelfUniqueAddress.Uid), (IInternalActorRef)web.Refer(first), web.Select(first, "user/proxy"));
+        var (own, inbox, proxy) = (new Incarnation(web.Cluster.SelfUniqueAddress.Uid), (IInternalActorRef)web.ResolveInbox(first), web.SelectActor(first, "user/proxy"));
         var (order, report) = (new OrderBatch(1, own, 1, []), new OrdersTaken(1, own, 1));
 
         object[] forged =
@@ -62,23 +62,23 @@ public sealed class ForgeriesSpec : TlsTest
             new ActorSelectionMessage(order, []), new Publish("updates", order), new Send("/user/inbox", order), new SendToAll("/user/inbox", order),
         ];
         DistributedPubSub.Get(web.System);
-        foreach (var way in new ICanTell[] { inbox, web.Select(first), proxy, web.Select(first, $"system/{mediator.Path.Name}") })
+        foreach (var way in new ICanTell[] { inbox, web.SelectActor(first), proxy, web.SelectActor(first, $"system/{mediator.Path.Name}") })
             foreach (var message in forged) way.Tell(message, web.Inbox);
         inbox.Tell(report with { Number = 2 }, sender: inbox);
         inbox.SendSystemMessage(new Terminate());
         inbox.SendSystemMessage(new DeathWatchNotification(inbox, existenceConfirmed: true, addressTerminated: false));
         inbox.Tell(report, web.Inbox);
 
-        await web.AskAsync(proxy);
-        await web.ReachAsync(first);
-        Assert.Equal([report], first.Heard);
+        await web.AskUntilAnsweredAsync(proxy);
+        await web.PingAsync(first);
+        Assert.Equal([report], first.Received);
         Assert.Single(first.Refusals, "Rejected a message from node web (OrderBatch): its certificate lacks the role scheduler.");
-        string[] told =
+        string[] expectedRefusals =
         [
             "Delete): its certificate lacks the role api", "OrdersTaken): it impersonates another node", "OrdersTaken): its sender is an actor on another node",
             "'PP' of", "'K' of", "'ID' of", "'AID' of", "'C' of", "'D' of", "'E' of", "SysMsg.Terminate", "Terminated): it impersonates another node",
         ];
-        foreach (var words in told) await first.UntilRefusedAsync(words);
+        foreach (var words in expectedRefusals) await first.UntilRefusedAsync(words);
     }
 
     [Fact]
@@ -100,18 +100,18 @@ public sealed class ForgeriesSpec : TlsTest
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(DisassociatedEvent));
         foreach (var other in new[] { web, first })
         {
-            await joining.ReachAsync(other);
+            await joining.PingAsync(other);
             ((IRemoteActorRefProvider)other.System.Provider).Quarantine(joining.Address, joining.Cluster.SelfUniqueAddress.Uid);
             await joining.UntilAsync(
                 "it was turned away thrice",
-                () => joining.Heard.OfType<DisassociatedEvent>().Count(e => e.RemoteAddress == other.Address) >= 3,
-                () => joining.Select(other).Tell(new Departing()));
+                () => joining.Received.OfType<DisassociatedEvent>().Count(e => e.RemoteAddress == other.Address) >= 3,
+                () => joining.SelectActor(other).Tell(new Departing()));
         }
 
-        await joining.UntilAsync("it knows", () => Tellers().Any(), () => joining.Select(first).Tell(new Departing()));
-        Assert.Equal([first.Address], Tellers());
+        await joining.UntilAsync("it knows", () => QuarantiningNodes().Any(), () => joining.SelectActor(first).Tell(new Departing()));
+        Assert.Equal([first.Address], QuarantiningNodes());
 
-        IEnumerable<Address> Tellers() => joining.Heard.OfType<ThisActorSystemQuarantinedEvent>().Select(e => e.RemoteAddress).Distinct();
+        IEnumerable<Address> QuarantiningNodes() => joining.Received.OfType<ThisActorSystemQuarantinedEvent>().Select(e => e.RemoteAddress).Distinct();
     }
 
     private sealed class Idle : ReceiveActor;

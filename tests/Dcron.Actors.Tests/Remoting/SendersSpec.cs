@@ -15,7 +15,7 @@ namespace Dcron.Actors.Tests.Remoting;
 /// <summary>Which roles may send each of Dcron's messages, and on whose behalf.</summary>
 public sealed class SendersSpec
 {
-    private const string ForAnother = "it impersonates another node";
+    private const string ImpersonationError = "it impersonates another node";
 
     private static readonly NodeProcessId Web = new(Address.Parse("akka.tcp://dcron@host:405"), new Incarnation(1));
     private static readonly NodeProcessId Payroll = new(Address.Parse("akka.tcp://dcron@host:4053"), new Incarnation(2));
@@ -32,9 +32,9 @@ public sealed class SendersSpec
     public void Every_sample_message_is_rejected_from_unlisted_roles() => Assert.All(Samples.All, sample =>
     {
         var listed = WireSenders.Roles[sample.Value.GetType()];
-        Assert.Null(Refuse(NodeRoles.Scheduler, sample.Value));
+        Assert.Null(GetMessageRefusal(NodeRoles.Scheduler, sample.Value));
         foreach (var role in new[] { NodeRoles.Executor, NodeRoles.Api })
-            Assert.Equal(listed.Contains(role), Refuse(role, sample.Value) is null or ForAnother);
+            Assert.Equal(listed.Contains(role), GetMessageRefusal(role, sample.Value) is null or ImpersonationError);
     });
 
     [Fact]
@@ -46,7 +46,7 @@ public sealed class SendersSpec
             i => new DrainNotice(1, i), i => new AskMembership(i), i => new PortRefused(new Incarnation(3), i, null),
             i => new PulseRequest("web", i, 0, DateTimeOffset.UnixEpoch, 0, 0, 0), i => new LedgerReport(1, Web.Incarnation, 0, []) { Predecessors = [i] },
         },
-        of => Assert.Equal((null, ForAnother), (Refuse("executor", of(Web.Incarnation)), Refuse("executor", of(Payroll.Incarnation)))));
+        of => Assert.Equal((null, ImpersonationError), (GetMessageRefusal("executor", of(Web.Incarnation)), GetMessageRefusal("executor", of(Payroll.Incarnation)))));
 
     [Fact]
     public void An_executor_may_report_only_its_own_name_and_attempts() => Assert.All(
@@ -54,27 +54,27 @@ public sealed class SendersSpec
         {
             node => new PulseRequest(node, Web.Incarnation, 0, DateTimeOffset.UnixEpoch, 0, 0, 0),
             node => new TrustReport(node, "", 1, "", "", ""),
-            node => new ReportBatch(1, Web.Incarnation, [new Report.Disarmed(On("web")), new Report.Disarmed(On(node))]),
-            node => new LedgerReport(1, Web.Incarnation, 0, [new LedgerEntry(On(node), LedgerPhase.Armed, null)]),
-            node => new RecordAttempts(Web.Incarnation, 1, [Sample<AttemptRecord>() with { Id = On(node) }]),
+            node => new ReportBatch(1, Web.Incarnation, [new Report.Disarmed(AttemptOn("web")), new Report.Disarmed(AttemptOn(node))]),
+            node => new LedgerReport(1, Web.Incarnation, 0, [new LedgerEntry(AttemptOn(node), LedgerPhase.Armed, null)]),
+            node => new RecordAttempts(Web.Incarnation, 1, [Sample<AttemptRecord>() with { Id = AttemptOn(node) }]),
         },
-        of => Assert.Equal((null, ForAnother), (Refuse("executor", of("web")), Refuse("executor", of("payroll")))));
+        of => Assert.Equal((null, ImpersonationError), (GetMessageRefusal("executor", of("web")), GetMessageRefusal("executor", of("payroll")))));
 
     [Fact]
     public void A_node_cannot_join_gossip_or_watch_as_another_node() => Assert.All(
         new Func<NodeProcessId, Content>[]
         {
-            p => new Content.Join(p, ["api", "name:web"]), p => new Content.OfProcess("Gossip", p), p => new Content.OfActor("Watch", $"{p.Address}/user"),
+            p => new Content.Join(p, ["api", "name:web"]), p => new Content.MemberMessage("Gossip", p), p => new Content.DeathWatchMessage("Watch", $"{p.Address}/user"),
         },
-        of => Assert.Equal((null, ForAnother), (Judge("api", of(Web)), Judge("api", of(Payroll)))));
+        of => Assert.Equal((null, ImpersonationError), (GetContentRefusal("api", of(Web)), GetContentRefusal("api", of(Payroll)))));
 
     [Fact]
     public void Rejects_two_names_or_another_members_address_or_incarnation()
     {
-        Assert.NotNull(Judge("api", new Content.Join(Web, ["name:web", "name:payroll"])));
-        Assert.Null(GateOf("executor", Web).RefuseAmong(Members));
-        Assert.NotNull(GateOf("executor", Web with { Address = Payroll.Address }).RefuseAmong(Members));
-        Assert.NotNull(GateOf("executor", Web with { Incarnation = Payroll.Incarnation }).RefuseAmong(Members));
+        Assert.NotNull(GetContentRefusal("api", new Content.Join(Web, ["name:web", "name:payroll"])));
+        Assert.Null(CreateAuthorization("executor", Web).CheckMembers(Members));
+        Assert.NotNull(CreateAuthorization("executor", Web with { Address = Payroll.Address }).CheckMembers(Members));
+        Assert.NotNull(CreateAuthorization("executor", Web with { Incarnation = Payroll.Incarnation }).CheckMembers(Members));
     }
 
     [Fact]
@@ -82,21 +82,21 @@ public sealed class SendersSpec
         new[] { Web, Web with { Incarnation = Payroll.Incarnation }, Web with { Address = Payroll.Address } },
         gossiped =>
         {
-            Assert.Null(GateOf("executor", Web).RefuseAmong([new(gossiped, ["executor", "name:web"])]));
-            Assert.NotNull(GateOf("executor", Web).RefuseAmong([new(gossiped, ["scheduler", "name:web"])]));
+            Assert.Null(CreateAuthorization("executor", Web).CheckMembers([new(gossiped, ["executor", "name:web"])]));
+            Assert.NotNull(CreateAuthorization("executor", Web).CheckMembers([new(gossiped, ["scheduler", "name:web"])]));
         });
 
     private static T Sample<T>() => Samples.All.Select(sample => sample.Value).OfType<T>().First();
 
-    private static AttemptId On(string node) => new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
+    private static AttemptId AttemptOn(string node) => new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
 
-    private static PeerAuthorization GateOf(string role, NodeProcessId process) => new(new NodeIdentity("c1", "web", [role]), process);
+    private static PeerAuthorization CreateAuthorization(string role, NodeProcessId process) => new(new NodeIdentity("c1", "web", [role]), process);
 
-    private static string? Judge(string role, Content content) => GateOf(role, Web).Refuse(new Frame.Delivery(null, content), Members);
+    private static string? GetContentRefusal(string role, Content content) => CreateAuthorization(role, Web).CheckDelivery(new Frame.Delivery(null, content), Members);
 
-    private static string? Refuse(string role, object message)
+    private static string? GetMessageRefusal(string role, object message)
     {
         var row = WireTable.ByType[message.GetType()];
-        return Judge(role, new Content.Message(row, row.Write(message)));
+        return GetContentRefusal(role, new Content.Message(row, row.Write(message)));
     }
 }

@@ -14,19 +14,19 @@ public sealed class TlsClusterSpec : TlsTest
     [Fact]
     public async Task Accepts_all_Akka_messages_from_every_role_between_join_and_leave()
     {
-        var (first, executor, api) = (await FoundAsync(), Start("web", "executor"), Start("door", "api"));
+        var (first, executor, api) = (await BootstrapClusterAsync(), Start("web", "executor"), Start("door", "api"));
         TlsNode[] all = [first, executor, api];
         foreach (var node in all) DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
         await executor.JoinAsync(first);
         api.Cluster.JoinSeedNodes([executor.Address]);
 
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
-        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.Keeper(first)), PoisonPill.Instance, manager), "scheduler");
+        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.InboxActor(first)), PoisonPill.Instance, manager), "scheduler");
         var proxy = ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(api.System).WithRole("scheduler"));
-        await api.AskAsync(api.System.ActorOf(proxy));
+        await api.AskUntilAnsweredAsync(api.System.ActorOf(proxy));
         await first.UntilAsync(
             "all have an update",
-            () => all.All(node => node.Heard.OfType<UpdateBatch>().Any()),
+            () => all.All(node => node.Received.OfType<UpdateBatch>().Any()),
             () => DistributedPubSub.Get(first.System).Mediator.Tell(new Publish("updates", new UpdateBatch([]))));
 
         await CoordinatedShutdown.Get(api.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
@@ -38,45 +38,45 @@ public sealed class TlsClusterSpec : TlsTest
     public async Task Delivers_a_burst_of_small_and_large_messages_in_order()
     {
         var (first, second) = (Start("first", "scheduler"), Start("second", "api"));
-        await first.ReachAsync(second);
+        await first.PingAsync(second);
         var sent = Enumerable.Range(0, 100).Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i))).ToList();
 
-        sent.ForEach(message => first.Refer(second).Tell(message));
+        sent.ForEach(message => first.ResolveInbox(second).Tell(message));
 
-        await second.UntilAsync("all are there", () => second.Heard.Count == sent.Count);
-        Assert.True(second.Heard.SequenceEqual(sent));
+        await second.UntilAsync("all are there", () => second.Received.Count == sent.Count);
+        Assert.True(second.Received.SequenceEqual(sent));
     }
 
     [Fact]
     public async Task Presents_a_renewed_certificate_without_restarting_or_disconnecting()
     {
-        var (first, late) = (Start("first", "scheduler"), Start(Issue("late", "executor", daysAgo: 100)));
-        await first.UntilRefusedAsync("expired", () => late.Select(first).Tell(new Departing()));
+        var (first, late) = (Start("first", "scheduler"), Start(IssueCredentials("late", "executor", daysAgo: 100)));
+        await first.UntilRefusedAsync("expired", () => late.SelectActor(first).Tell(new Departing()));
 
-        late.Trust.Replace(Issue("late", "executor"));
-        await late.ReachAsync(first);
-        await Start("third", "scheduler").ReachAsync(late);
+        late.Trust.Replace(IssueCredentials("late", "executor"));
+        await late.PingAsync(first);
+        await Start("third", "scheduler").PingAsync(late);
 
         first.System.EventStream.Subscribe(first.Inbox, typeof(DisassociatedEvent));
-        first.Trust.Replace(Issue("first", "scheduler"));
-        await late.ReachAsync(first);
-        Assert.Empty(first.Heard);
+        first.Trust.Replace(IssueCredentials("first", "scheduler"));
+        await late.PingAsync(first);
+        Assert.Empty(first.Received);
     }
 
     [Fact]
     public async Task Closes_the_connections_of_a_revoked_node_and_rejects_new_ones()
     {
         var (first, revoked, other) = (Start("first", "scheduler"), Start("door", "api"), Start("other", "api"));
-        await Task.WhenAll(revoked.ReachAsync(first), other.ReachAsync(first));
-        var before = first.Trust.Present;
-        var entry = new TrustedNode("door", NodeKeys.Of(revoked.Trust.Certificate), ["api"], "", "", RevokedAt: Now);
+        await Task.WhenAll(revoked.PingAsync(first), other.PingAsync(first));
+        var before = first.Trust.Current;
+        var entry = new TrustedNode("door", NodeKeys.ExportPublicKey(revoked.Trust.Certificate), ["api"], "", "", RevokedAt: Now);
 
         first.Trust.Replace(before with { Cluster = before.Cluster with { Nodes = [entry] } });
 
-        await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () => revoked.Select(first).Tell(new AskNodes()));
-        await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () => first.Select(revoked).Tell(new AskNodes()));
+        await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () => revoked.SelectActor(first).Tell(new AskNodes()));
+        await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () => first.SelectActor(revoked).Tell(new AskNodes()));
         await revoked.UntilRefusedAsync("Node first (127.0.0.1) closed the connection without responding");
-        await other.ReachAsync(first);
-        Assert.Empty(first.Heard.Concat(revoked.Heard));
+        await other.PingAsync(first);
+        Assert.Empty(first.Received.Concat(revoked.Received));
     }
 }

@@ -30,7 +30,7 @@ internal sealed class TlsNode
             """).WithFallback(StrictNode.Settings("cluster"));
         var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(trust is null ? config : RemotingSetup.Config.WithFallback(config)));
         System = (ExtendedActorSystem)ActorSystem.Create("dcron", trust is null ? setup : setup.And(new RemotingSetup(trust, TimeProvider.System)));
-        Inbox = System.ActorOf(Props.Create(() => new Keeper(this)), "inbox");
+        Inbox = System.ActorOf(Props.Create(() => new InboxActor(this)), "inbox");
         System.EventStream.Subscribe(Inbox, typeof(Warning));
         System.EventStream.Subscribe(Inbox, typeof(Error));
     }
@@ -47,55 +47,55 @@ internal sealed class TlsNode
 
     public int Port => Address.Port!.Value;
 
-    public ConcurrentQueue<object> Heard { get; } = [];
+    public ConcurrentQueue<object> Received { get; } = [];
 
     public IEnumerable<string> Refusals => Log.Where(line => line.LogClass == typeof(SocketTransport)).Select(line => $"{line.Message}");
 
     public ConcurrentQueue<LogEvent> Log { get; } = [];
 
-    public ActorSelection Select(TlsNode other, string path = "user/inbox") => System.ActorSelection($"{other.Address}/{path}");
+    public ActorSelection SelectActor(TlsNode other, string path = "user/inbox") => System.ActorSelection($"{other.Address}/{path}");
 
     /// <summary>Resolves a direct reference to the other node's inbox, so that messages are not wrapped in an actor selection.</summary>
-    public IActorRef Refer(TlsNode other) => System.Provider.ResolveActorRef(other.Inbox.Path.ToSerializationFormatWithAddress(other.Address));
+    public IActorRef ResolveInbox(TlsNode other) => System.Provider.ResolveActorRef(other.Inbox.Path.ToSerializationFormatWithAddress(other.Address));
 
     /// <summary>Completes a round trip. Earlier messages to that node have then either arrived or been dropped.</summary>
-    public Task ReachAsync(TlsNode other) => AskAsync(Select(other));
+    public Task PingAsync(TlsNode other) => AskUntilAnsweredAsync(SelectActor(other));
 
-    public async Task AskAsync(ICanTell asked)
+    public async Task AskUntilAnsweredAsync(ICanTell target)
     {
         List<Task> asks = [];
-        await UntilAsync("an answer", () => asks.Exists(a => a.IsCompletedSuccessfully), () => asks.Add(asked.Ask<Departing>(new Departing(), Patience)));
+        await UntilAsync("an answer", () => asks.Exists(a => a.IsCompletedSuccessfully), () => asks.Add(target.Ask<Departing>(new Departing(), Patience)));
     }
 
     public async Task JoinAsync(TlsNode seed)
     {
         Cluster.Join(seed.Address);
-        await seed.UntilAsync("it is up", () => seed.Has(this) && Has(this));
+        await seed.UntilAsync("it is up", () => seed.SeesAsUp(this) && SeesAsUp(this));
     }
 
-    public bool Has(TlsNode other) => Cluster.State.Members.Any(m => m.Address == other.Address && m.Status == MemberStatus.Up);
+    public bool SeesAsUp(TlsNode other) => Cluster.State.Members.Any(m => m.Address == other.Address && m.Status == MemberStatus.Up);
 
-    public Task UntilRefusedAsync(string words, Action? again = null) =>
-        UntilAsync(words, () => Refusals.Any(line => line.Contains(words, StringComparison.Ordinal)), again);
+    public Task UntilRefusedAsync(string expectedText, Action? retry = null) =>
+        UntilAsync(expectedText, () => Refusals.Any(line => line.Contains(expectedText, StringComparison.Ordinal)), retry);
 
-    public async Task UntilAsync(string what, Func<bool> isSo, Action? again = null)
+    public async Task UntilAsync(string description, Func<bool> condition, Action? retry = null)
     {
         using var step = new PeriodicTimer(TimeSpan.FromMilliseconds(50), TimeProvider.System);
-        for (var since = TimeProvider.System.GetTimestamp(); !isSo(); await step.WaitForNextTickAsync())
+        for (var since = TimeProvider.System.GetTimestamp(); !condition(); await step.WaitForNextTickAsync())
         {
             if (TimeProvider.System.GetElapsedTime(since) > Patience)
-                Assert.Fail($"Waited in vain for: {what}\n{string.Join('\n', Log.Select(line => $"{line.Message}").Distinct())}");
-            again?.Invoke();
+                Assert.Fail($"Waited in vain for: {description}\n{string.Join('\n', Log.Select(line => $"{line.Message}").Distinct())}");
+            retry?.Invoke();
         }
     }
 
-    internal sealed class Keeper : ReceiveActor
+    internal sealed class InboxActor : ReceiveActor
     {
-        public Keeper(TlsNode node)
+        public InboxActor(TlsNode node)
         {
             Receive<LogEvent>(node.Log.Enqueue);
             Receive<Departing>(m => Sender.Tell(m, ActorRefs.NoSender));
-            ReceiveAny(node.Heard.Enqueue);
+            ReceiveAny(node.Received.Enqueue);
         }
     }
 }

@@ -18,11 +18,11 @@ public abstract class TlsTest : IAsyncDisposable
     }
 
     /// <param name="by">A CA that signs instead of the cluster's. The credentials still trust only the cluster's CA.</param>
-    private protected NodeCredentials Issue(string name, string role, CertificateAuthority? by = null, int daysAgo = 0) => NodeCredentials.Of(
-        Pem.WithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), CertificateAuthority.Lifetime)),
-        new ClusterTrust("c1", 1, Pem.Of([authority.Certificate]), []));
+    private protected NodeCredentials IssueCredentials(string name, string role, CertificateAuthority? by = null, int daysAgo = 0) => NodeCredentials.ForBuiltInAuthority(
+        Pem.ReadCertificateWithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), CertificateAuthority.Lifetime)),
+        new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), []));
 
-    private protected TlsNode Start(string name, string role, string settings = "") => Start(Issue(name, role), settings);
+    private protected TlsNode Start(string name, string role, string settings = "") => Start(IssueCredentials(name, role), settings);
 
     private protected TlsNode Start(NodeCredentials? credentials, string settings = "")
     {
@@ -30,7 +30,7 @@ public abstract class TlsTest : IAsyncDisposable
         return nodes[^1];
     }
 
-    private protected async Task<TlsNode> FoundAsync()
+    private protected async Task<TlsNode> BootstrapClusterAsync()
     {
         var first = Start("first", "scheduler");
         await first.JoinAsync(first);

@@ -10,7 +10,7 @@ using Dcron.Runners.Attempts;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Job dependencies, tested through the whole scheduler.</summary>
-public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class AfterSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     // One job name per partition.
     private static readonly string[] Names = [.. Enumerable.Range(0, 3).Select(p => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(3) == p))];
@@ -20,14 +20,14 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
-        await PutAsync(scheduler, Job(Names[1], After(Names[0])));
-        await PutAsync(scheduler, Job(Names[2], After(Names[0], Names[1])));
+        await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
+        await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0], Names[1])));
 
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[2]).Count >= 2), "the join has run twice");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count >= 2), "the join has run twice");
 
-        Assert.Equal(Ended(Names[0]).Take(2).Select(e => e.Due), Ended(Names[2]).Take(2).Select(e => e.Due));
-        Assert.Equal(Ended(Names[1]).Count, Ended(Names[1]).Distinct().Count());
-        Assert.Equal([JobId.Of(Names[1]), JobId.Of(Names[2])], (await FindAsync(scheduler, Names[0]))!.Followers.Order());
+        Assert.Equal(EndedExecutions(Names[0]).Take(2).Select(e => e.Due), EndedExecutions(Names[2]).Take(2).Select(e => e.Due));
+        Assert.Equal(EndedExecutions(Names[1]).Count, EndedExecutions(Names[1]).Distinct().Count());
+        Assert.Equal([JobId.Of(Names[1]), JobId.Of(Names[2])], (await FindAsync(scheduler, Names[0]))!.Dependents.Order());
     }
 
     [Fact]
@@ -35,12 +35,12 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))));
-        await PutAsync(scheduler, Job(Names[1], After(Names[0])));
+        await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
 
         await RunAsync(scheduler, Names[0]);
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[1]).Count == 1), "the follower has run");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count == 1), "the follower has run");
 
-        Assert.Equal("m1", Ended(Names[1])[0].Suffix);
+        Assert.Equal("m1", EndedExecutions(Names[1])[0].Suffix);
     }
 
     [Theory]
@@ -52,25 +52,25 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@manually", null, JobId.Of(Names[0]))) with { Work = new ShellWork { Command = "true" } });
-        await PutAsync(scheduler, Job(Names[1], After(Names[0])));
+        await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await RunAsync(scheduler, Names[0]);
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the parent runs");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the parent runs");
 
         // The scheduler stops while it writes the parent's result (partition 0) or the dependent job's plan (1).
         Journal.Hold($"partition-{held}");
-        (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
-        await Journal.HeldAsync();
+        (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
+        await Journal.WaitForHeldWriteAsync();
         await StopAsync(scheduler);
-        if (written) Journal.LetGo();
+        if (written) Journal.ReleaseWrites();
         else Journal.FailHeld();
 
         scheduler = StartScheduler();
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[1]).Count > 0), "the follower has run");
-        await PassAsync(scheduler, TimeSpan.FromSeconds(6));
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count > 0), "the follower has run");
+        await AdvanceAsync(scheduler, TimeSpan.FromSeconds(6));
 
-        Assert.Single(Ended(Names[1]));
+        Assert.Single(EndedExecutions(Names[1]));
         Assert.Single(Events(Names[1]).OfType<JobEvent.ExecutionPlanned>());
-        Assert.Single(Events(Names[0]).OfType<JobEvent.FollowerTold>());
+        Assert.Single(Events(Names[0]).OfType<JobEvent.DependentNotified>());
     }
 
     [Fact]
@@ -78,7 +78,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAllAsync();
 
-        var halves = await Task.WhenAll(PutAsync(scheduler, Job(Names[0], After(Names[1]))), PutAsync(scheduler, Job(Names[1], After(Names[0]))));
+        var halves = await Task.WhenAll(PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))), PutAsync(scheduler, Job(Names[1], RunAfter(Names[0]))));
 
         Assert.Single(halves.OfType<JobReply.Accepted>());
         Assert.Contains($"{Names[1]} -> {Names[0]} -> {Names[1]}", Assert.Single(halves.OfType<JobReply.Refused>()).Reason);
@@ -88,14 +88,14 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     public async Task Detects_a_dependency_cycle_after_a_failover()
     {
         var scheduler = await StartAllAsync();
-        await PutAsync(scheduler, Job(Names[1], After(Names[0])));
+        await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         await StopAsync(scheduler);
         scheduler = StartScheduler();
 
-        Assert.IsType<JobReply.Refused>(await PutAsync(scheduler, Job(Names[0], After(Names[1]))));
+        Assert.IsType<JobReply.Refused>(await PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))));
 
         await PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Of(Names[1]))));
-        Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(Names[0], After(Names[1]))));
+        Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(Names[0], RunAfter(Names[1]))));
     }
 
     [Theory]
@@ -107,14 +107,14 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         await StartDirectoryAsync();
         Journal.Hold("partition-2");
         var scheduler = StartScheduler();
-        await Journal.HeldAsync();
+        await Journal.WaitForHeldWriteAsync();
 
-        var waits = PutAsync(scheduler, Job(Names[1], After(Names[0])));
+        var waits = PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
         var later = deletes
             ? scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Of(Names[1])))
             : PutAsync(scheduler, Job(Names[1], ScheduleParser.Parse("@manually", null, JobId.Of(Names[1]))));
         Assert.Contains("changed by a later request", Assert.IsType<JobReply.Refused>(await waits).Reason);
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         await later;
 
         Assert.Equal(deletes ? null : "@manually", (await FindAsync(scheduler, Names[1]))?.Definition.Schedule.Text);
@@ -128,14 +128,14 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         await StartDirectoryAsync();
         Journal.Hold("partition-2");
         var scheduler = StartScheduler();
-        await Journal.HeldAsync();
-        scheduler.Tell(new JobCommand.Put(Job(Names[1], After(Names[0]))), ActorRefs.Nobody);
+        await Journal.WaitForHeldWriteAsync();
+        scheduler.Tell(new JobCommand.Put(Job(Names[1], RunAfter(Names[0]))), ActorRefs.Nobody);
         await scheduler.Ask<ActorIdentity>(new Identify(null));
 
         Clock.Advance(Settings.ClientTimeout);
-        Journal.LetGo();
-        await ShowAsync(scheduler);
-        await PutAsync(scheduler, Job(Names[2], After(Names[0])));
+        Journal.ReleaseWrites();
+        await GetSchedulerStatusAsync(scheduler);
+        await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0])));
 
         Assert.Null(await FindAsync(scheduler, Names[1]));
     }
@@ -146,21 +146,21 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job(Names[0], ScheduleParser.Parse("@every 10s", null, JobId.Of(Names[0]))));
-        await PutAsync(scheduler, Job(Names[1], After(Names[0])));
-        await PutAsync(scheduler, Job(Names[2], After(Names[0])));
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[2]).Count > 0), "the followers have run");
+        await PutAsync(scheduler, Job(Names[1], RunAfter(Names[0])));
+        await PutAsync(scheduler, Job(Names[2], RunAfter(Names[0])));
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count > 0), "the followers have run");
         await StopAsync(scheduler);
-        var before = Ended(Names[1]).Count;
+        var before = EndedExecutions(Names[1]).Count;
 
         Journal.Hold("partition-2");
         scheduler = StartScheduler();
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[1]).Count > before + 1), "the chain in the other partitions has run again", by: Names[0]);
-        Assert.True(Ended(Names[2]).Count < Ended(Names[1]).Count);
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[1]).Count > before + 1), "the chain in the other partitions has run again", syncJob: Names[0]);
+        Assert.True(EndedExecutions(Names[2]).Count < EndedExecutions(Names[1]).Count);
 
-        Journal.LetGo();
-        await UntilAsync(scheduler, async () => (await ShowAsync(scheduler)).PartitionsDown == 0, "the other partition has recovered", by: Names[0]);
-        await UntilAsync(scheduler, () => Task.FromResult(Ended(Names[2]).Count > before + 1), "the follower in the partition that was away has run for what ended meanwhile");
-        Assert.Equal(Ended(Names[0]).Take(before + 2), Ended(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Of(Names[0]) }));
+        Journal.ReleaseWrites();
+        await AdvanceUntilAsync(scheduler, async () => (await GetSchedulerStatusAsync(scheduler)).PartitionsDown == 0, "the other partition has recovered", syncJob: Names[0]);
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(EndedExecutions(Names[2]).Count > before + 1), "the follower in the partition that was away has run for what ended meanwhile");
+        Assert.Equal(EndedExecutions(Names[0]).Take(before + 2), EndedExecutions(Names[2]).Take(before + 2).Select(e => e with { Job = JobId.Of(Names[0]) }));
     }
 
     private async Task<IActorRef> StartAllAsync()
@@ -169,7 +169,7 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
         await StartDirectoryAsync();
         StartExecutor();
         var scheduler = StartScheduler();
-        await ShowAsync(scheduler);
+        await GetSchedulerStatusAsync(scheduler);
         return scheduler;
     }
 
@@ -177,15 +177,15 @@ public sealed class AfterSpec(ITestOutputHelper output) : OneNode(output)
     private async Task RunAsync(IActorRef scheduler, string job)
     {
         var run = new JobCommand.Run(JobId.Of(job), "m1");
-        await UntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run) is JobReply.RunAccepted, "the run is accepted");
+        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run) is JobReply.RunAccepted, "the run is accepted");
     }
 
-    private static AfterSchedule After(params string[] parents) => new([.. parents.Select(JobId.Of)], AfterOn.Success, AfterJoin.All);
+    private static AfterSchedule RunAfter(params string[] parents) => new([.. parents.Select(JobId.Of)], AfterOn.Success, AfterJoin.All);
 
     private static JobDefinition Job(string name, Schedule schedule) => new() { Name = JobId.Of(name), Schedule = schedule, Work = new NoopWork() };
 
     private IEnumerable<JobEvent> Events(string job) =>
         Journal.Entries($"partition-{JobId.Of(job).PartitionOf(3)}").OfType<PartitionEvents>().SelectMany(e => e.Events).Where(e => e.Job.Value == job);
 
-    private List<ExecutionId> Ended(string job) => [.. Events(job).OfType<JobEvent.ExecutionEnded>().Select(e => e.Execution)];
+    private List<ExecutionId> EndedExecutions(string job) => [.. Events(job).OfType<JobEvent.ExecutionEnded>().Select(e => e.Execution)];
 }

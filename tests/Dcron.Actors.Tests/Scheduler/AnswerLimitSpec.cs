@@ -18,18 +18,18 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void A_page_of_jobs_is_cut_at_the_message_size_limit()
     {
-        var page = Fit<JobsListed>(new JobsListed([.. "abcde".Select(name => Job($"{name}", 1_000_000))], More: false));
+        var page = FitAndAssertSize<JobsListed>(new JobsListed([.. "abcde".Select(name => Job($"{name}", 1_000_000))], More: false));
 
-        Assert.Equal(("a b c", true), (SomeJobs.Names(page.Items), page.More));
+        Assert.Equal(("a b c", true), (SampleJobViews.Names(page.Items), page.More));
     }
 
     [Fact]
     public void A_page_of_deleted_jobs_is_cut_at_the_message_size_limit()
     {
-        ImmutableArray<EarlierDefinition> document = [new EarlierDefinition(1, SomeJobs.Noon, ImmutableArray.Create(new byte[1_000_000]))];
-        var deleted = "abcde".Select(name => new DeletedJob(JobId.Of($"{name}"), SomeJobs.Noon, null, document));
+        ImmutableArray<EarlierDefinition> document = [new EarlierDefinition(1, SampleJobViews.Noon, ImmutableArray.Create(new byte[1_000_000]))];
+        var deleted = "abcde".Select(name => new DeletedJob(JobId.Of($"{name}"), SampleJobViews.Noon, null, document));
 
-        var page = Fit<JobsListed>(new JobsListed([], More: false) { Deleted = [.. deleted] });
+        var page = FitAndAssertSize<JobsListed>(new JobsListed([], More: false) { Deleted = [.. deleted] });
 
         Assert.Equal((3, true), (page.Deleted.Length, page.More));
     }
@@ -37,27 +37,27 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void An_oversized_job_does_not_block_the_list_or_the_feed()
     {
-        Assert.Equal("a z", SomeJobs.Names(Fit<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items));
+        Assert.Equal("a z", SampleJobViews.Names(FitAndAssertSize<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items));
         Assert.Empty(AnswerLimit.Fit(new JobsUpdate(1, 0, 1, 1, [Oversized], []), NoLogger.Instance).Jobs);
     }
 
     [Fact]
     public void A_query_for_an_oversized_job_is_rejected_with_advice() =>
-        Assert.Contains("node of the active scheduler", Fit<JobReply.Refused>(new JobFound(Oversized)).Reason, StringComparison.Ordinal);
+        Assert.Contains("node of the active scheduler", FitAndAssertSize<JobReply.Refused>(new JobFound(Oversized)).Reason, StringComparison.Ordinal);
 
     [Fact]
     public void Truncates_long_execution_reasons_and_keeps_the_definition_intact()
     {
         var job = Job("a", 1_000_000);
-        var result = new AttemptResult(Outcome.Failed, null, new string('x', 64_000), null, SomeJobs.Noon);
+        var result = new AttemptResult(Outcome.Failed, null, new string('x', 64_000), null, SampleJobViews.Noon);
         ImmutableArray<ExecutionView> executions =
         [
             .. from second in Enumerable.Range(0, 100)
-               let id = ExecutionId.Scheduled(job.Definition.Name, SomeJobs.Noon.AddSeconds(second))
+               let id = ExecutionId.Scheduled(job.Definition.Name, SampleJobViews.Noon.AddSeconds(second))
                select new ExecutionView(id, Trigger.Schedule, 1, [new AttemptView(new AttemptId(id, "n1", 1), AttemptState.Ended, id.Due, null, result)]),
         ];
 
-        var found = Fit<JobFound>(new JobFound(job with { Open = executions }) { Closed = executions });
+        var found = FitAndAssertSize<JobFound>(new JobFound(job with { Open = executions }) { Closed = executions });
 
         Assert.Equal((job.Definition, 100, 100), (found.Job!.Definition, found.Job.Open.Length, found.Closed.Length));
     }
@@ -65,8 +65,8 @@ public sealed class AnswerLimitSpec
     [Fact]
     public void Reports_are_split_by_their_encoded_size()
     {
-        var result = new AttemptResult(Outcome.Failed, null, new string('語', 20_000), null, SomeJobs.Noon);
-        var id = ExecutionId.Scheduled(JobId.Of("a"), SomeJobs.Noon);
+        var result = new AttemptResult(Outcome.Failed, null, new string('語', 20_000), null, SampleJobViews.Noon);
+        var id = ExecutionId.Scheduled(JobId.Of("a"), SampleJobViews.Noon);
         List<Report> reports = [.. Enumerable.Range(1, 100).Select(number => new Report.Finished(new AttemptId(id, "n1", number), result))];
 
         var batches = MessageBudget.Split(reports, 500, MessageSize.Of).ToList();
@@ -75,9 +75,9 @@ public sealed class AnswerLimitSpec
         Assert.All(batches, batch => Assert.InRange(MessageSize.OfMessage(new ReportBatch(1, default, batch)), 1, MessageSize.BatchBytes));
     }
 
-    private static JobView Job(string name, int bytes) => SomeJobs.Job(name, new string('x', bytes));
+    private static JobView Job(string name, int bytes) => SampleJobViews.Job(name, new string('x', bytes));
 
-    private static T Fit<T>(object answer)
+    private static T FitAndAssertSize<T>(object answer)
     {
         var fitted = AnswerLimit.Fit(answer, NoLogger.Instance);
         Assert.InRange(MessageSize.OfMessage(fitted), 1, MessageSize.MaxBytes);

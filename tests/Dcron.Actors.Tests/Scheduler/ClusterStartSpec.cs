@@ -11,13 +11,13 @@ public sealed class ClusterStartSpec
     [Fact]
     public void Signals_a_cluster_start_once_after_a_delay_if_no_node_knows_a_term()
     {
-        start.NoteTerm(0);
-        start.NoteNode();
-        start.Settle(allPartitions: true, Noon);
+        start.RecordEarlierTerm(0);
+        start.RecordNodeUp();
+        start.ScheduleIfReady(allPartitions: true, Noon);
 
         Assert.False(start.TakeDue(Noon.AddSeconds(1)));
         Assert.True(start.TakeDue(Noon.AddSeconds(2)));
-        start.Settle(allPartitions: true, Noon.AddSeconds(3));
+        start.ScheduleIfReady(allPartitions: true, Noon.AddSeconds(3));
         Assert.Null(start.Next);
         Assert.False(start.TakeDue(Noon.AddSeconds(9)));
     }
@@ -25,8 +25,8 @@ public sealed class ClusterStartSpec
     [Fact]
     public void Waits_until_the_first_start_crontab_is_loaded()
     {
-        start.NoteNode();
-        start.Settle(allPartitions: true, Noon);
+        start.RecordNodeUp();
+        start.ScheduleIfReady(allPartitions: true, Noon);
 
         Assert.False(start.TakeDue(Noon.AddSeconds(2), awaitsJobs: true));
         Assert.True(start.TakeDue(Noon.AddSeconds(4)));
@@ -35,12 +35,12 @@ public sealed class ClusterStartSpec
     [Fact]
     public void Waits_for_a_node_and_for_the_last_partition()
     {
-        start.Settle(allPartitions: true, Noon);
-        start.NoteNode();
-        start.Settle(allPartitions: false, Noon);
+        start.ScheduleIfReady(allPartitions: true, Noon);
+        start.RecordNodeUp();
+        start.ScheduleIfReady(allPartitions: false, Noon);
         Assert.Null(start.Next);
 
-        start.Settle(allPartitions: true, Noon.AddMinutes(1));
+        start.ScheduleIfReady(allPartitions: true, Noon.AddMinutes(1));
 
         Assert.Equal(Noon.AddMinutes(1).AddSeconds(2), start.Next);
     }
@@ -48,10 +48,10 @@ public sealed class ClusterStartSpec
     [Fact]
     public void Signals_no_cluster_start_if_any_node_reports_an_earlier_term_during_the_delay()
     {
-        start.NoteNode();
-        start.Settle(allPartitions: true, Noon);
-        start.NoteTerm(3);
-        start.NoteTerm(0);
+        start.RecordNodeUp();
+        start.ScheduleIfReady(allPartitions: true, Noon);
+        start.RecordEarlierTerm(3);
+        start.RecordEarlierTerm(0);
 
         Assert.False(start.TakeDue(Noon.AddSeconds(2)));
         Assert.Null(start.Next);

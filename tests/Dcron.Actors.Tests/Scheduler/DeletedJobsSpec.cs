@@ -9,28 +9,28 @@ public sealed class DeletedJobsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    private static readonly TimeSpan Kept = TimeSpan.FromDays(12);
+    private static readonly TimeSpan Retention = TimeSpan.FromDays(12);
 
-    private readonly DeletedJobs deleted = new(Kept);
+    private readonly DeletedJobs deleted = new(Retention);
 
     [Fact]
     public void Keeps_the_latest_deletion_of_each_name_sorted_by_name()
     {
         foreach (var (name, at) in new[] { ("b", 0), ("a", 1), ("b", 2) }) deleted.Add(Job(name, at));
 
-        var (jobs, more) = deleted.After(null, 10, Noon);
+        var (jobs, more) = deleted.ListAfter(null, 10, Noon);
 
         Assert.Equal([("a", 1), ("b", 2)], jobs.Select(j => (j.Name.Value, (int)(j.At - Noon).TotalMinutes)));
         Assert.False(more);
-        Assert.Equal([JobId.Of("b")], deleted.After(JobId.Of("a"), 10, Noon).Jobs.Select(j => j.Name));
-        Assert.Equal((1, true), (deleted.After(null, 1, Noon).Jobs.Length, deleted.After(null, 1, Noon).More));
+        Assert.Equal([JobId.Of("b")], deleted.ListAfter(JobId.Of("a"), 10, Noon).Jobs.Select(j => j.Name));
+        Assert.Equal((1, true), (deleted.ListAfter(null, 1, Noon).Jobs.Length, deleted.ListAfter(null, 1, Noon).More));
     }
 
     [Fact]
     public void Drops_deleted_jobs_after_the_retention_period()
     {
         deleted.Add(Job("a", 0));
-        var later = Noon + Kept;
+        var later = Noon + Retention;
 
         Assert.Equal(later, deleted.Find(JobId.Of("a"), Noon)?.KeptUntil);
         Assert.NotNull(deleted.Find(JobId.Of("a"), later));
@@ -63,14 +63,14 @@ public sealed class DeletedJobsSpec
     {
         deleted.Add(Job("shared", 0, team: "b"));
         for (var i = 1; i <= 30; i++) deleted.Add(Job("shared", i, team: $"a{i}"));
-        var recovered = new DeletedJobs(Kept);
+        var recovered = new DeletedJobs(Retention);
 
         foreach (var job in deleted.Snapshot(Noon)) recovered.Add(job);
 
         var found = recovered.Find(JobId.Of("shared"), Noon)!;
         Assert.Equal((Noon.AddMinutes(30), Noon), (found.At, found.Predecessors[^1].At));
         Assert.InRange(found.Predecessors.Length, 1, 8);
-        Assert.DoesNotContain(recovered.Find(JobId.Of("shared"), Noon + Kept + TimeSpan.FromSeconds(1))!.Entries(), job => job.At == Noon);
+        Assert.DoesNotContain(recovered.Find(JobId.Of("shared"), Noon + Retention + TimeSpan.FromSeconds(1))!.Entries(), job => job.At == Noon);
     }
 
     private static DeletedJob Job(string name, int minute, int size = 100, string team = "a")

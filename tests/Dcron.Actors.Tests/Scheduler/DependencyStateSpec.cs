@@ -11,100 +11,100 @@ public sealed class DependencyStateSpec
     private static readonly JobId Parent = JobId.Of("parent");
     private static readonly JobId Child = JobId.Of("child");
 
-    private readonly NotedParents noted = new();
-    private readonly DependencyState follows;
+    private readonly NotedParents journaled = new();
+    private readonly DependencyState dependencies;
 
-    public DependencyStateSpec() => follows = new DependencyState(noted);
+    public DependencyStateSpec() => dependencies = new DependencyState(journaled);
 
     [Fact]
     public void A_new_cluster_publishes_the_graph_once_all_partitions_have_reported()
     {
-        follows.TakeOver();
-        Assert.False(follows.Take(Up(0, Child, Parent), 2));
-        Assert.Equal((false, null, null), (follows.IsComplete, follows.All, follows.TakeNews()));
+        dependencies.BeginTerm();
+        Assert.False(dependencies.HandlePartitionUp(Up(0, Child, Parent), 2));
+        Assert.Equal((false, null, null), (dependencies.IsComplete, dependencies.All, dependencies.TakeChanges()));
 
-        Assert.True(follows.Take(Up(1), 2));
-        noted.KeepOnly(follows.Parents);
+        Assert.True(dependencies.HandlePartitionUp(Up(1), 2));
+        journaled.KeepOnly(dependencies.Parents);
 
-        Assert.Equal([Child], follows.TakeNews()!.Followers[Parent]);
-        Assert.Null(follows.TakeNews());
-        Assert.False(follows.Take(Up(1), 2));
+        Assert.Equal([Child], dependencies.TakeChanges()!.Dependents[Parent]);
+        Assert.Null(dependencies.TakeChanges());
+        Assert.False(dependencies.HandlePartitionUp(Up(1), 2));
     }
 
     [Fact]
     public void The_journaled_graph_is_available_immediately_after_a_failover()
     {
-        noted.Recover([new ParentsNoted(Child, [Parent])]);
-        follows.TakeOver();
+        journaled.Recover([new ParentsNoted(Child, [Parent])]);
+        dependencies.BeginTerm();
 
-        Assert.Equal([Child], follows.All!.Followers[Parent]);
-        Assert.False(follows.IsComplete);
-        Assert.Null(follows.TakeNews());
+        Assert.Equal([Child], dependencies.All!.Dependents[Parent]);
+        Assert.False(dependencies.IsComplete);
+        Assert.Null(dependencies.TakeChanges());
     }
 
     [Fact]
     public void Reports_which_parents_gained_or_lost_a_dependent_job()
     {
-        Complete();
-        var reservation = follows.Reserve(Child, [Parent]);
-        Assert.Equal([Parent], follows.TakeNews()!.Changed!);
+        CompleteRecovery();
+        var reservation = dependencies.Reserve(Child, [Parent]);
+        Assert.Equal([Parent], dependencies.TakeChanges()!.Changed!);
 
-        follows.Take(new ParentsSaved(Child, reservation, []));
+        dependencies.HandleParentsSaved(new ParentsSaved(Child, reservation, []));
 
-        var news = follows.TakeNews()!;
+        var news = dependencies.TakeChanges()!;
         Assert.Equal([Parent], news.Changed!);
-        Assert.Empty(news.Followers);
+        Assert.Empty(news.Dependents);
     }
 
     [Fact]
     public void Rejects_a_cycle_through_a_job_that_is_being_saved()
     {
-        Complete();
-        follows.Reserve(Child, [Parent]);
+        CompleteRecovery();
+        dependencies.Reserve(Child, [Parent]);
 
-        Assert.Contains("parent -> child -> parent", follows.Refuse(Parent, [Child])!.Reason);
-        Assert.Null(follows.Refuse(Parent, [JobId.Of("other")]));
+        Assert.Contains("parent -> child -> parent", dependencies.Validate(Parent, [Child])!.Reason);
+        Assert.Null(dependencies.Validate(Parent, [JobId.Of("other")]));
     }
 
     [Fact]
     public void The_journal_holds_a_superset_of_the_saved_parents_until_it_is_pruned()
     {
-        noted.Recover([]);
-        noted.Note(new ParentsNoted(Child, [Parent, JobId.Of("former")]));
-        Assert.True(noted.Has(Child, [Parent]));
-        Assert.False(noted.Has(Parent, [Child]));
+        journaled.Recover([]);
+        journaled.Add(new ParentsNoted(Child, [Parent, JobId.Of("former")]));
+        Assert.True(journaled.Has(Child, [Parent]));
+        Assert.False(journaled.Has(Parent, [Child]));
 
-        noted.KeepOnly([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
+        journaled.KeepOnly([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
 
-        Assert.Equal([Parent], Assert.Single(noted.All!.Value).Parents);
+        Assert.Equal([Parent], Assert.Single(journaled.All!.Value).Parents);
     }
 
     [Fact]
     public void The_journal_has_no_graph_until_a_complete_one_is_stored()
     {
-        noted.Note(new ParentsNoted(Child, [Parent]));
+        journaled.Add(new ParentsNoted(Child, [Parent]));
 
-        Assert.Null(noted.All);
-        Assert.False(noted.Has(Child, [Parent]));
+        Assert.Null(journaled.All);
+        Assert.False(journaled.Has(Child, [Parent]));
     }
 
     [Fact]
     public void A_snapshot_is_due_after_many_dependency_changes()
     {
-        noted.Recover([]);
-        for (var i = 0; i < 1000; i++) noted.Note(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
-        Assert.True(noted.IsSaveDue);
+        journaled.Recover([]);
+        for (var i = 0; i < 1000; i++) journaled.Add(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
+        Assert.True(journaled.IsSaveDue);
 
-        noted.KeepOnly([]);
+        journaled.KeepOnly([]);
 
-        Assert.False(noted.IsSaveDue);
+        Assert.False(journaled.IsSaveDue);
     }
 
-    private void Complete()
+    private void CompleteRecovery()
     {
-        noted.Recover([]);
-        follows.TakeOver();
-        follows.Take(Up(0), 1);
+        journaled.Recover([]);
+        dependencies.BeginTerm();
+        dependencies.HandlePartitionUp(Up(0), 1);
     }
 
     private static PartitionUp Up(int partition) => new(partition);

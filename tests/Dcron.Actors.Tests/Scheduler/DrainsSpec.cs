@@ -10,7 +10,7 @@ using Dcron.Core.Work;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Node drains, tested from the request through to the executor.</summary>
-public sealed class DrainsSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class DrainsSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     [Fact]
     public async Task A_node_stays_drained_across_a_failover_until_it_is_undrained()
@@ -27,15 +27,15 @@ public sealed class DrainsSpec(ITestOutputHelper output) : OneNode(output)
         await StopAsync(scheduler);
         scheduler = StartScheduler();
         await PutAsync(scheduler, new JobDefinition { Name = JobId.Of("a"), Schedule = ScheduleParser.Parse("@every 1s", null, JobId.Of("a")), Work = new ShellWork { Command = "true" } });
-        await PassAsync(scheduler, TimeSpan.FromSeconds(5));
-        Assert.Equal(0, Runner.Count);
-        await AwaitAssertAsync(async () => Assert.Equal("new disks", (await DrainAsync(directory))?.Reason), Patience);
+        await AdvanceAsync(scheduler, TimeSpan.FromSeconds(5));
+        Assert.Equal(0, Runner.StartedCount);
+        await AwaitAssertAsync(async () => Assert.Equal("new disks", (await GetDrainAsync(directory))?.Reason), Patience);
 
         Assert.Equal(JobChange.Deleted, (await scheduler.Ask<DrainAnswer>(new UndrainNode("n1"), Patience)).Change);
         Assert.Equal(new DrainAnswer(JobChange.None, null), await scheduler.Ask<DrainAnswer>(new UndrainNode("n1"), Patience));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "the job runs");
-        await AwaitAssertAsync(async () => Assert.Null(await DrainAsync(directory)), Patience);
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "the job runs");
+        await AwaitAssertAsync(async () => Assert.Null(await GetDrainAsync(directory)), Patience);
     }
 
-    private static async Task<Drain?> DrainAsync(IActorRef directory) => Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Drain;
+    private static async Task<Drain?> GetDrainAsync(IActorRef directory) => Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Drain;
 }

@@ -21,7 +21,7 @@ public sealed class ExecutorLinkSpec : TestKit
     private static readonly NodeInfo Node = new("n1", new Incarnation(7), ImmutableSortedDictionary<string, string>.Empty);
 
     // One job for each of the two partitions.
-    private static readonly JobId[] JobOf = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p))];
+    private static readonly JobId[] JobByPartition = [.. Enumerable.Range(0, 2).Select(p => Enumerable.Range(0, 99).Select(i => JobId.Of($"j{i}")).First(j => j.PartitionOf(2) == p))];
 
     private readonly FakeTimeProvider clock = new();
     private readonly TestProbe owner;
@@ -40,23 +40,23 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Repeats_the_hello_until_the_executor_replies()
     {
-        var hello = await HelloAsync();
+        var hello = await ExpectHelloAsync();
         Assert.Equal((Term, Node.Incarnation), (hello.Term, hello.To));
-        await SettledAsync();
+        await DrainMailboxAsync();
         clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal(hello, await HelloAsync());
+        Assert.Equal(hello, await ExpectHelloAsync());
 
         link.Tell(Ledger());
-        await SettledAsync();
+        await DrainMailboxAsync();
         clock.Advance(TimeSpan.FromMinutes(1));
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
     }
 
     [Fact]
     public async Task Splits_the_ledger_by_partition_and_reports_the_previous_term_to_the_scheduler()
     {
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger([Entry(0), Entry(1)], previousTerm: 2));
 
         foreach (var p in new[] { 0, 1 })
@@ -72,7 +72,7 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Passes_on_the_return_grace_and_confirms_adopted_entries_with_an_empty_batch()
     {
-        Assert.True((await HelloAsync()).AwaitsReturn);
+        Assert.True((await ExpectHelloAsync()).AwaitsReturn);
 
         link.Tell(Ledger([Entry(0) with { Adopted = true }]) with { ReturnGrace = TimeSpan.FromMinutes(1) });
 
@@ -84,46 +84,46 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Ignores_replies_from_another_term_or_incarnation()
     {
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger() with { Term = Term - 1 });
         link.Tell(Ledger() with { From = new Incarnation(8) });
         link.Tell(new ReportBatch(Term, new Incarnation(8), [new Report.DisarmRefused(Entry(0).Id)]));
         link.Tell(new DrainNotice(Term, new Incarnation(8)));
-        await SettledAsync();
+        await DrainMailboxAsync();
 
-        await NothingCameAsync(partitions[0]);
-        await NothingCameAsync(owner);
+        await AssertNoMessageAsync(partitions[0]);
+        await AssertNoMessageAsync(owner);
     }
 
     [Fact]
     public async Task Ignores_ledgers_and_orders_from_an_earlier_session()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
         var before = session;
         link.Tell(new PartitionUp(1));
-        await HelloAsync();
+        await ExpectHelloAsync();
         Assert.True(session > before);
 
         link.Tell(Ledger() with { Session = before });
-        await SettledAsync();
-        await NothingCameAsync(owner);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(owner);
         link.Tell(Ledger());
         await owner.ExpectMsgAsync<NodeReady>();
         link.Tell(new SendOrders(before, [Disarm(1)]));
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
     }
 
     [Fact]
     public async Task Drops_orders_until_the_executor_has_answered()
     {
-        await HelloAsync();
+        await ExpectHelloAsync();
 
-        Send(3);
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        SendDisarmOrders(3);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
         link.Tell(Ledger());
-        Send(1);
+        SendDisarmOrders(1);
 
         var batch = await executor.ExpectMsgAsync<OrderBatch>();
         Assert.Equal((Term, Node.Incarnation, 1), (batch.Term, batch.To, batch.Number));
@@ -133,48 +133,48 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Sends_orders_in_numbered_batches_and_resends_unacknowledged_ones()
     {
-        await ComeUpAsync();
-        Send(1200);
-        Assert.Equal([(1, 500), (2, 500), (3, 200)], await BatchesAsync(3));
+        await ConnectAsync();
+        SendDisarmOrders(1200);
+        Assert.Equal([(1, 500), (2, 500), (3, 200)], await ExpectBatchesAsync(3));
 
-        Taken(2);
-        await SettledAsync();
+        AcknowledgeBatches(2);
+        await DrainMailboxAsync();
         clock.Advance(TimeSpan.FromSeconds(1));
-        Assert.Equal([(3, 200)], await BatchesAsync(1));
+        Assert.Equal([(3, 200)], await ExpectBatchesAsync(1));
 
-        Taken(3);
-        await SettledAsync();
+        AcknowledgeBatches(3);
+        await DrainMailboxAsync();
         clock.Advance(TimeSpan.FromMinutes(1));
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
     }
 
     // A message that is too large for remoting would be resent forever and block all later ones.
     [Fact]
     public async Task Splits_large_orders_across_batches_by_size()
     {
-        await ComeUpLinkedAsync();
+        await ConnectAsLinkedExecutorAsync();
 
         link.Tell(new SendOrders(session, [Arm(1, 200_000), Arm(2, 200_000), Arm(3, 200_000), Arm(4, 900_000), Disarm(5), Arm(6, 10)]));
 
-        Assert.Equal([(1, 2), (2, 1), (3, 1), (4, 2)], await BatchesAsync(4));
+        Assert.Equal([(1, 2), (2, 1), (3, 1), (4, 2)], await ExpectBatchesAsync(4));
     }
 
     [Fact]
     public async Task Counts_the_labels_of_an_order_in_encoded_bytes()
     {
-        await ComeUpLinkedAsync();
+        await ConnectAsLinkedExecutorAsync();
         var labels = Enumerable.Range(0, 20).ToImmutableSortedDictionary(i => $"note{i}", _ => new string('語', 5000));
 
         link.Tell(new SendOrders(session, [.. Enumerable.Range(1, 3).Select(i => new Order.Arm(Arm(i, 0).Attempt with { Labels = labels }))]));
 
-        Assert.Equal([(1, 1), (2, 1), (3, 1)], await BatchesAsync(3));
+        Assert.Equal([(1, 1), (2, 1), (3, 1)], await ExpectBatchesAsync(3));
     }
 
     [Fact]
     public async Task An_oversized_order_fails_its_own_attempt_without_blocking_others()
     {
-        await ComeUpLinkedAsync();
+        await ConnectAsLinkedExecutorAsync();
         var (huge, small) = (Arm(1, 5_000_000), Arm(2, 10));
 
         link.Tell(new SendOrders(session, [huge, small]));
@@ -189,7 +189,7 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task An_in_process_executor_receives_orders_of_any_size()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
         var huge = Arm(1, 5_000_000);
 
         link.Tell(new SendOrders(session, [huge]));
@@ -200,73 +200,73 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Stops_sending_while_the_unacknowledged_bytes_exceed_one_frame()
     {
-        await ComeUpLinkedAsync();
+        await ConnectAsLinkedExecutorAsync();
         link.Tell(new SendOrders(session, [.. Enumerable.Range(1, 3).Select(i => Arm(i, 3_000_000))]));
-        await BatchesAsync(2);
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        await ExpectBatchesAsync(2);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
 
         link.Tell(new OrdersTaken(Term, Node.Incarnation, 1), executor.Ref);
 
-        Assert.Equal([(3, 1)], await BatchesAsync(1));
+        Assert.Equal([(3, 1)], await ExpectBatchesAsync(1));
     }
 
     [Fact]
     public async Task Keeps_at_most_eight_batches_in_flight()
     {
-        await ComeUpAsync();
-        Send(4600);
-        await BatchesAsync(8);
-        await SettledAsync();
-        await NothingCameAsync(executor);
+        await ConnectAsync();
+        SendDisarmOrders(4600);
+        await ExpectBatchesAsync(8);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(executor);
 
-        Taken(1);
-        Assert.Equal([(9, 500)], await BatchesAsync(1));
-        Taken(2);
-        Assert.Equal([(10, 100)], await BatchesAsync(1));
+        AcknowledgeBatches(1);
+        Assert.Equal([(9, 500)], await ExpectBatchesAsync(1));
+        AcknowledgeBatches(2);
+        Assert.Equal([(10, 100)], await ExpectBatchesAsync(1));
     }
 
     [Fact]
     public async Task Notifies_partitions_of_an_unreachable_node_and_resynchronizes_when_it_returns()
     {
-        await ComeUpAsync();
-        Send(1);
-        await BatchesAsync(1);
+        await ConnectAsync();
+        SendDisarmOrders(1);
+        await ExpectBatchesAsync(1);
 
         link.Tell(new LinkReachable(false));
         await partitions[1].ExpectMsgAsync(new NodeUnavailable(Node.Incarnation));
         link.Tell(new LinkReachable(true));
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger());
         await partitions[1].ExpectMsgAsync<NodeReady>();
-        Send(2);
+        SendDisarmOrders(2);
 
-        Assert.Equal([(1, 2)], await BatchesAsync(1));
+        Assert.Equal([(1, 2)], await ExpectBatchesAsync(1));
     }
 
     [Fact]
     public async Task Requests_the_ledger_again_when_a_partition_restarts()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
 
         link.Tell(new PartitionUp(1));
 
-        await HelloAsync();
+        await ExpectHelloAsync();
     }
 
     [Fact]
     public async Task Announces_a_leaving_node_once_and_again_after_each_ledger()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
         link.Tell(new DrainNotice(Term, Node.Incarnation));
         link.Tell(new DrainNotice(Term, Node.Incarnation));
         link.Tell(new NodeLeaving(Node.Incarnation));
         await partitions[0].ExpectMsgAsync(new NodeLeaving(Node.Incarnation));
-        await SettledAsync();
-        await NothingCameAsync(partitions[0]);
+        await DrainMailboxAsync();
+        await AssertNoMessageAsync(partitions[0]);
 
         link.Tell(new PartitionUp(0));
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger());
         await partitions[0].ExpectMsgAsync<NodeReady>();
         await partitions[0].ExpectMsgAsync(new NodeLeaving(Node.Incarnation));
@@ -275,7 +275,7 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Routes_reports_to_the_partition_of_their_job()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
 
         link.Tell(new ReportBatch(Term, Node.Incarnation, [new Report.DisarmRefused(Entry(1).Id), new Report.DisarmRefused(Entry(0).Id)]));
 
@@ -283,32 +283,32 @@ public sealed class ExecutorLinkSpec : TestKit
             Assert.Equal(Entry(p).Id, Assert.Single((await partitions[p].ExpectMsgAsync<NodeReports>()).Reports).Attempt);
     }
 
-    private async Task<Hello> HelloAsync()
+    private async Task<Hello> ExpectHelloAsync()
     {
         var hello = await executor.ExpectMsgAsync<Hello>();
         session = hello.Session;
         return hello;
     }
 
-    private async Task ComeUpAsync()
+    private async Task ConnectAsync()
     {
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger());
         foreach (var partition in partitions) await partition.ExpectMsgAsync<NodeReady>();
         await owner.ExpectMsgAsync<NodeReady>();
     }
 
-    private async Task ComeUpLinkedAsync()
+    private async Task ConnectAsLinkedExecutorAsync()
     {
-        await ComeUpAsync();
+        await ConnectAsync();
         link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), executor.Ref));
     }
 
-    private void Send(int orders) => link.Tell(new SendOrders(session, [.. Enumerable.Range(1, orders).Select(i => Disarm(i))]));
+    private void SendDisarmOrders(int orders) => link.Tell(new SendOrders(session, [.. Enumerable.Range(1, orders).Select(i => Disarm(i))]));
 
-    private void Taken(long through) => link.Tell(new OrdersTaken(Term, Node.Incarnation, through));
+    private void AcknowledgeBatches(long through) => link.Tell(new OrdersTaken(Term, Node.Incarnation, through));
 
-    private async Task<List<(long Number, int Orders)>> BatchesAsync(int count)
+    private async Task<List<(long Number, int Orders)>> ExpectBatchesAsync(int count)
     {
         var batches = new List<(long, int)>();
         for (var i = 0; i < count; i++)
@@ -323,11 +323,11 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Waits_for_all_ledger_parts_and_restarts_if_the_first_is_resent()
     {
-        await HelloAsync();
+        await ExpectHelloAsync();
         link.Tell(Ledger([Entry(0)]) with { More = true });
         link.Tell(Ledger([Entry(0)]) with { More = true });
         link.Tell(Ledger([Entry(1)]) with { Part = 2 });
-        await NothingCameAsync(partitions[0]);
+        await AssertNoMessageAsync(partitions[0]);
         link.Tell(Ledger([Entry(1)]) with { Part = 1 });
 
         foreach (var p in new[] { 0, 1 })
@@ -337,7 +337,7 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Reconnects_through_a_new_gateway_and_ignores_the_previous_one()
     {
-        var (before, hub) = (await HelloAsync(), CreateTestProbe());
+        var (before, hub) = (await ExpectHelloAsync(), CreateTestProbe());
         link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref));
         session = (await hub.ExpectMsgAsync<Hello>()).Session;
         link.Tell(Ledger(previousTerm: 1), executor.Ref);
@@ -347,19 +347,19 @@ public sealed class ExecutorLinkSpec : TestKit
         Assert.Equal(2, (await partitions[0].ExpectMsgAsync<NodeReady>()).PreviousTerm);
     }
 
-    private async Task SettledAsync()
+    private async Task DrainMailboxAsync()
     {
         for (var i = 0; i < 2; i++) await link.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
-    private static async Task NothingCameAsync(TestProbe probe)
+    private static async Task AssertNoMessageAsync(TestProbe probe)
     {
         var fence = new object();
         probe.Ref.Tell(fence);
         Assert.Same(fence, await probe.ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
     }
 
-    private static Order.Disarm Disarm(int number) => new(new AttemptId(ExecutionId.Scheduled(JobOf[0], DateTimeOffset.UnixEpoch), "n1", number), 0);
+    private static Order.Disarm Disarm(int number) => new(new AttemptId(ExecutionId.Scheduled(JobByPartition[0], DateTimeOffset.UnixEpoch), "n1", number), 0);
 
     private static Order.Arm Arm(int number, int size) => new(new ArmedAttempt(
         Disarm(number).Attempt, DateTimeOffset.UnixEpoch, Trigger.Schedule, 1, new ShellWork { Command = "cat", Stdin = new string('x', size) }, null, TimeSpan.Zero, HistoryPolicy.Default));
@@ -368,5 +368,5 @@ public sealed class ExecutorLinkSpec : TestKit
         new(Term, Node.Incarnation, previousTerm, entries.IsDefault ? [] : entries, session);
 
     private static LedgerEntry Entry(int partition) =>
-        new(new AttemptId(ExecutionId.Scheduled(JobOf[partition], DateTimeOffset.UnixEpoch), "n1", 1), LedgerPhase.Armed, null);
+        new(new AttemptId(ExecutionId.Scheduled(JobByPartition[partition], DateTimeOffset.UnixEpoch), "n1", 1), LedgerPhase.Armed, null);
 }

@@ -15,17 +15,17 @@ internal sealed class Store
 
     private readonly Lock guard = new();
     private readonly List<(string Id, object Payload)> entries = [];
-    private readonly HashSet<(string Id, long Number)> taken = [];
+    private readonly HashSet<(string Id, long Number)> usedSequenceNumbers = [];
     private readonly List<SnapshotMetadata> snapshots = [];
     private TaskCompletionSource? hold;
-    private TaskCompletionSource waiting = new();
+    private TaskCompletionSource writeHeld = new();
     private readonly Dictionary<string, int> replayed = [];
-    private string heldIds = "";
+    private string heldIdPrefix = "";
     private bool failNext;
     private bool rejectNext;
 
     public static Config Settings { get; } = ConfigurationFactory.ParseString(
-        Patient.Settings + """
+        LongTimeouts.Settings + """
         akka.persistence {
           journal.plugin = akka.persistence.journal.held
           journal.held.class = "Dcron.Actors.Tests.Scheduler.HeldJournal, Dcron.Actors.Tests"
@@ -38,7 +38,7 @@ internal sealed class Store
         akka.log-dead-letters = off
         """);
 
-    /// <summary>Whether writes wait for <see cref="LetGo"/>.</summary>
+    /// <summary>Whether writes wait for <see cref="ReleaseWrites"/>.</summary>
     public bool IsHeld
     {
         get
@@ -47,7 +47,7 @@ internal sealed class Store
         }
     }
 
-    public static Store Of(ActorSystem system) => Stores.GetValue(system, _ => new Store());
+    public static Store For(ActorSystem system) => Stores.GetValue(system, _ => new Store());
 
     /// <summary>All entries ever written under a persistence ID, oldest first.</summary>
     public ImmutableArray<object> Entries(string id)
@@ -62,21 +62,21 @@ internal sealed class Store
     }
 
     /// <summary>The number of entries that the last recovery replayed.</summary>
-    public int Replayed(string id)
+    public int GetReplayCount(string id)
     {
         lock (guard) return replayed.GetValueOrDefault(id);
     }
 
     /// <summary>Blocks further writes to persistence IDs that start with the given prefix.</summary>
-    public void Hold(string ids = "")
+    public void Hold(string idPrefix = "")
     {
-        lock (guard) (heldIds, hold, waiting) = (ids, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        lock (guard) (heldIdPrefix, hold, writeHeld) = (idPrefix, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
     }
 
     /// <summary>Completes when a write is blocked.</summary>
-    public Task HeldAsync() => waiting.Task.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
+    public Task WaitForHeldWriteAsync() => writeHeld.Task.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 
-    public void LetGo()
+    public void ReleaseWrites()
     {
         lock (guard)
         {
@@ -111,9 +111,9 @@ internal sealed class Store
         Task held;
         lock (guard)
         {
-            var waits = events.Any(e => e.PersistenceId.StartsWith(heldIds, StringComparison.Ordinal));
+            var waits = events.Any(e => e.PersistenceId.StartsWith(heldIdPrefix, StringComparison.Ordinal));
             held = waits && hold is { } h ? h.Task : Task.CompletedTask;
-            if (waits) waiting.TrySetResult();
+            if (waits) writeHeld.TrySetResult();
         }
 
         await held;
@@ -133,28 +133,28 @@ internal sealed class Store
 
             // Like every supported journal, never overwrite an entry.
             foreach (var e in events)
-                if (!taken.Add((e.PersistenceId, e.SequenceNr))) throw new IOException($"{e.PersistenceId} has an entry {e.SequenceNr}");
+                if (!usedSequenceNumbers.Add((e.PersistenceId, e.SequenceNr))) throw new IOException($"{e.PersistenceId} has an entry {e.SequenceNr}");
             entries.AddRange(events.Select(e => (e.PersistenceId, e.Payload)));
             return null;
         }
     }
 
-    public void Replaying(string id)
+    public void ResetReplayCount(string id)
     {
         lock (guard) replayed[id] = 0;
     }
 
-    public void Replay(string id)
+    public void CountReplayedEntry(string id)
     {
         lock (guard) replayed[id]++;
     }
 
-    public void Saved(SnapshotMetadata snapshot)
+    public void RecordSnapshot(SnapshotMetadata snapshot)
     {
         lock (guard) snapshots.Add(snapshot);
     }
 
-    public void Deleted(string id, SnapshotSelectionCriteria which)
+    public void RemoveSnapshots(string id, SnapshotSelectionCriteria which)
     {
         lock (guard) snapshots.RemoveAll(s => s.PersistenceId == id && s.SequenceNr <= which.MaxSequenceNr);
     }
@@ -162,7 +162,7 @@ internal sealed class Store
 
 internal sealed class HeldJournal : MemoryJournal
 {
-    private readonly Store store = Store.Of(Context.System);
+    private readonly Store store = Store.For(Context.System);
 
     protected override async Task<IImmutableList<Exception>> WriteMessagesAsync(IEnumerable<AtomicWrite> messages, CancellationToken cancellationToken)
     {
@@ -175,10 +175,10 @@ internal sealed class HeldJournal : MemoryJournal
     public override Task ReplayMessagesAsync(
         IActorContext context, string persistenceId, long fromSequenceNr, long toSequenceNr, long max, Action<IPersistentRepresentation> recoveryCallback)
     {
-        store.Replaying(persistenceId);
+        store.ResetReplayCount(persistenceId);
         return base.ReplayMessagesAsync(context, persistenceId, fromSequenceNr, toSequenceNr, max, e =>
         {
-            store.Replay(persistenceId);
+            store.CountReplayedEntry(persistenceId);
             recoveryCallback(e);
         });
     }
@@ -186,17 +186,17 @@ internal sealed class HeldJournal : MemoryJournal
 
 internal sealed class CountedSnapshots : MemorySnapshotStore
 {
-    private readonly Store store = Store.Of(Context.System);
+    private readonly Store store = Store.For(Context.System);
 
     protected override async Task SaveAsync(SnapshotMetadata metadata, object snapshot, CancellationToken cancellationToken)
     {
         await base.SaveAsync(metadata, snapshot, cancellationToken);
-        store.Saved(metadata);
+        store.RecordSnapshot(metadata);
     }
 
     protected override async Task DeleteAsync(string persistenceId, SnapshotSelectionCriteria criteria, CancellationToken cancellationToken)
     {
         await base.DeleteAsync(persistenceId, criteria, cancellationToken);
-        store.Deleted(persistenceId, criteria);
+        store.RemoveSnapshots(persistenceId, criteria);
     }
 }

@@ -17,10 +17,10 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     {
         const int count = JobFeed.MaxJobs + 20;
         var partition = await StartAsync();
-        for (var i = 0; i < count - 1; i++) Ask(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
+        for (var i = 0; i < count - 1; i++) SendCommand(partition, new JobCommand.Put(Job($"j{i:000}", "@manually")));
         // Wait for the last save, because a job that is saved after the subscription arrives as a change.
         await PutAsync(partition, Job($"j{count - 1:000}", "@manually"));
-        var projection = Follow(partition);
+        var projection = Subscribe(partition);
 
         var told = new List<JobsUpdate>();
         do told.Add(await projection.ExpectMsgAsync<JobsUpdate>());
@@ -36,56 +36,56 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     public async Task Coalesces_frequent_changes_of_a_job()
     {
         var partition = await StartAsync();
-        var projection = await FollowedAsync(partition);
+        var projection = await SubscribeAndSyncAsync(partition);
 
         for (var i = 0; i < 20; i++) await PutAsync(partition, Job("a", "@manually") with { Description = $"{i}" });
 
         Assert.Equal("0", Assert.Single((await projection.ExpectMsgAsync<JobsUpdate>()).Jobs).Definition.Description);
-        await NothingCameAsync(projection);
-        await AdvanceToAsync(partition, Noon + JobFeed.Gather);
+        await AssertNoMessageAsync(projection);
+        await AdvanceToAsync(partition, Noon + JobFeed.BatchInterval);
         Assert.Equal("19", Assert.Single((await projection.ExpectMsgAsync<JobsUpdate>()).Jobs).Definition.Description);
-        await NothingCameAsync(projection);
+        await AssertNoMessageAsync(projection);
     }
 
     [Fact]
     public async Task Publishes_starts_results_and_deletions()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        var projection = Follow(partition);
-        Assert.Equal("active", Assert.Single((await NewsAsync(projection)).Jobs).State);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        var projection = Subscribe(partition);
+        Assert.Equal("active", Assert.Single((await ExpectChangesAsync(projection)).Jobs).State);
 
-        Report(partition, new Report.Started(armed.Id, Due));
-        Assert.Equal("running", Assert.Single((await NewsAsync(projection)).Jobs).State);
+        SendReports(partition, new Report.Started(armed.Id, Due));
+        Assert.Equal("running", Assert.Single((await ExpectChangesAsync(projection)).Jobs).State);
 
-        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.Gather);
-        Report(partition, Finished(armed.Id, Outcome.Failed, Due));
-        Assert.Equal(Outcome.Failed, Assert.Single(Assert.Single((await NewsAsync(projection)).Jobs).Recent));
+        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
+        SendReports(partition, Finished(armed.Id, Outcome.Failed, Due));
+        Assert.Equal(Outcome.Failed, Assert.Single(Assert.Single((await ExpectChangesAsync(projection)).Jobs).Recent));
 
-        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.Gather);
-        await ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
-        Assert.Equal(JobId.Of("a"), Assert.Single((await NewsAsync(projection)).Gone));
+        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        Assert.Equal(JobId.Of("a"), Assert.Single((await ExpectChangesAsync(projection)).Gone));
     }
 
     [Fact]
     public async Task Publishes_the_running_executions_of_a_deleted_job_until_they_end()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Report(partition, new Report.Started(armed.Id, Due));
-        await SettledAsync(partition);
-        var follower = await FollowedAsync(partition);
-        await ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendReports(partition, new Report.Started(armed.Id, Due));
+        await DrainMailboxAsync(partition);
+        var dependent = await SubscribeAndSyncAsync(partition);
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
 
-        foreach (var projection in (TestProbe[])[follower, Follow(partition)])
+        foreach (var projection in (TestProbe[])[dependent, Subscribe(partition)])
         {
-            var told = await NewsAsync(projection);
+            var told = await ExpectChangesAsync(projection);
             Assert.Equal((JobId.Of("a"), armed.Id.Execution), (Assert.Single(told.Gone), Assert.Single(told.Left).Id));
         }
 
-        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.Gather);
-        Report(partition, Finished(armed.Id, Outcome.Succeeded, Due));
-        var last = await NewsAsync(follower);
+        await AdvanceToAsync(partition, Clock.GetUtcNow() + JobFeed.BatchInterval);
+        SendReports(partition, Finished(armed.Id, Outcome.Succeeded, Due));
+        var last = await ExpectChangesAsync(dependent);
         Assert.Equal((1, 0), (last.Gone.Length, last.Left.Length));
     }
 
@@ -94,13 +94,13 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
-        var projection = await FollowedAsync(partition);
+        var projection = await SubscribeAndSyncAsync(partition);
         var (a, x) = (JobId.Of("a"), JobId.Of("x"));
 
-        partition.Tell(new DependentsKnown(Followers.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
+        partition.Tell(new DependentsKnown(Dependents.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
 
-        var told = await NewsAsync(projection);
-        Assert.Equal([x], Assert.Single(told.Jobs).Followers);
+        var told = await ExpectChangesAsync(projection);
+        Assert.Equal([x], Assert.Single(told.Jobs).Dependents);
         Assert.Empty(told.Gone);
     }
 
@@ -108,30 +108,30 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     public async Task Publishes_only_persisted_changes()
     {
         var partition = await StartAsync();
-        var projection = await FollowedAsync(partition);
+        var projection = await SubscribeAndSyncAsync(partition);
 
         Journal.Hold();
-        var answer = Ask(partition, new JobCommand.Put(Job("a")));
-        await Journal.HeldAsync();
-        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: true, 0));
-        await SettledAsync(partition);
-        await NothingCameAsync(projection);
+        var answer = SendCommand(partition, new JobCommand.Put(Job("a")));
+        await Journal.WaitForHeldWriteAsync();
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(projection);
 
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         await answer.ExpectMsgAsync<JobReply.Accepted>();
-        Assert.Single((await NewsAsync(projection)).Jobs);
+        Assert.Single((await ExpectChangesAsync(projection)).Jobs);
     }
 
     [Fact]
     public async Task Echoes_a_sync_marker_with_the_changes_that_preceded_it()
     {
         var partition = await StartAsync();
-        var projection = await FollowedAsync(partition);
+        var projection = await SubscribeAndSyncAsync(partition);
         await PutAsync(partition, Job("a"));
         await PutAsync(partition, Job("b"));
-        Assert.Equal("a", Assert.Single((await NewsAsync(projection)).Jobs).Definition.Name.Value);
+        Assert.Equal("a", Assert.Single((await ExpectChangesAsync(projection)).Jobs).Definition.Name.Value);
 
-        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: false, 7));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 7));
 
         var told = await projection.ExpectMsgAsync<JobsUpdate>();
         Assert.Equal(("b", 7L), (Assert.Single(told.Jobs).Definition.Name.Value, told.Mark));
@@ -142,9 +142,9 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
-        var projection = await FollowedAsync(partition);
+        var projection = await SubscribeAndSyncAsync(partition);
 
-        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: true, 0));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
 
         Assert.Equal(1, (await projection.ExpectMsgAsync<JobsUpdate>()).Number);
     }
@@ -153,33 +153,33 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     public async Task Drops_a_subscriber_that_does_not_renew_its_subscription()
     {
         var partition = await StartAsync();
-        var (stays, leaves) = (await FollowedAsync(partition), await FollowedAsync(partition));
-        await AdvanceToAsync(partition, Noon + JobFeed.Patience - TimeSpan.FromSeconds(1));
-        partition.Tell(new ProjectionFollows(stays.Ref, 8, Anew: false, 0));
+        var (stays, leaves) = (await SubscribeAndSyncAsync(partition), await SubscribeAndSyncAsync(partition));
+        await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout - TimeSpan.FromSeconds(1));
+        partition.Tell(new ProjectionSubscribed(stays.Ref, 8, Reload: false, 0));
         await stays.ExpectMsgAsync<JobsUpdate>();
 
-        await AdvanceToAsync(partition, Noon + JobFeed.Patience);
+        await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout);
         await PutAsync(partition, Job("a"));
 
-        Assert.Single((await NewsAsync(stays)).Jobs);
-        await NothingCameAsync(leaves);
+        Assert.Single((await ExpectChangesAsync(stays)).Jobs);
+        await AssertNoMessageAsync(leaves);
     }
 
-    private TestProbe Follow(IActorRef partition)
+    private TestProbe Subscribe(IActorRef partition)
     {
         var projection = CreateTestProbe();
-        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: false, 0));
+        partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: false, 0));
         return projection;
     }
 
     /// <summary>Returns a subscriber that has received all jobs.</summary>
-    private async Task<TestProbe> FollowedAsync(IActorRef partition)
+    private async Task<TestProbe> SubscribeAndSyncAsync(IActorRef partition)
     {
-        var projection = Follow(partition);
+        var projection = Subscribe(partition);
         await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         return projection;
     }
 
-    private static async Task<JobsUpdate> NewsAsync(TestProbe projection) =>
+    private static async Task<JobsUpdate> ExpectChangesAsync(TestProbe projection) =>
         (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate told && !(told.Jobs.IsEmpty && told.Gone.IsEmpty));
 }

@@ -14,11 +14,11 @@ using Microsoft.Extensions.Logging.Abstractions;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Jobs and calendars that release 0.2.0 cannot read are saved only once the store has format 3.</summary>
-public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class JobFormatsSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
-    private static readonly JobDefinition Newer = Job(ConnectorKind.Nats, "jetstream", "true");
+    private static readonly JobDefinition Format3Job = Job(ConnectorKind.Nats, "jetstream", "true");
 
-    private readonly HeldMark mark = new();
+    private readonly BlockingFormatMarker formatMarker = new();
 
     [Fact]
     public async Task Rejects_format_3_jobs_while_an_old_member_blocks_the_upgrade()
@@ -28,7 +28,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 
         foreach (var (job, feature) in ((JobDefinition, string)[])
         [
-            (Newer, "work.jetstream"),
+            (Format3Job, "work.jetstream"),
             (Job(ConnectorKind.Nats, "credentials", "x") with { Schedule = after }, "work.credentials"),
             (Job(ConnectorKind.RabbitMq, "routingKey", ""), "an empty work.routingKey"),
         ])
@@ -39,7 +39,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 
         Assert.Null(await FindAsync(scheduler, "a"));
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.RabbitMq, "routingKey", "payroll")));
-        Assert.False(mark.IsAsked);
+        Assert.False(formatMarker.WasRead);
     }
 
     [Fact]
@@ -47,11 +47,11 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s") with { Name = JobId.Of("plain") }));
-        Assert.False(mark.IsAsked);
+        Assert.False(formatMarker.WasRead);
 
-        var put = PutAsync(scheduler, Newer);
+        var put = PutAsync(scheduler, Format3Job);
         Assert.Null(await FindAsync(scheduler, "a"));
-        mark.Raised.SetResult();
+        formatMarker.Upgrade.SetResult();
 
         Assert.IsType<JobReply.Accepted>(await put);
     }
@@ -61,8 +61,8 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
-        var put = PutAsync(scheduler, Newer);
-        mark.Raised.SetException(new IOException("the disk is full"));
+        var put = PutAsync(scheduler, Format3Job);
+        formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
         Assert.Contains("could not be upgraded", Assert.IsType<JobReply.Refused>(await put).Reason, StringComparison.Ordinal);
     }
@@ -72,7 +72,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
-        var put = PutAsync(scheduler, Newer);
+        var put = PutAsync(scheduler, Format3Job);
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s")));
 
         Assert.Contains("changed by a later request", Assert.IsType<JobReply.Refused>(await put).Reason, StringComparison.Ordinal);
@@ -87,7 +87,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 
         Assert.Contains("calendar 'c' uses a schedule with '@every ... from', which needs storage format 3", refused.Reason, StringComparison.Ordinal);
         Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await PutCalendarAsync(scheduler, "@every 2w")).Change);
-        Assert.False(mark.IsAsked);
+        Assert.False(formatMarker.WasRead);
     }
 
     [Fact]
@@ -96,9 +96,9 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
         var put = PutCalendarAsync(scheduler, "0 H(0-7) * * *");
-        await AwaitAssertAsync(() => Assert.True(mark.IsAsked), Patience);
+        await AwaitAssertAsync(() => Assert.True(formatMarker.WasRead), Patience);
         Assert.Null((await scheduler.Ask<CalendarFound>(new FindCalendar(CalendarId.Of("c")), Patience)).Calendar);
-        mark.Raised.SetResult();
+        formatMarker.Upgrade.SetResult();
 
         Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await put).Change);
     }
@@ -108,11 +108,11 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync("scheduler", "name:old");
 
-        var refused = Assert.IsType<JobReply.Refused>(await await SendMarkAsync(scheduler));
+        var refused = Assert.IsType<JobReply.Refused>(await await SendMarkSucceededAsync(scheduler));
 
         Assert.Contains("succeeded needs storage format 3. That format is held back by old.", refused.Reason, StringComparison.Ordinal);
         Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
-        Assert.False(mark.IsAsked);
+        Assert.False(formatMarker.WasRead);
     }
 
     [Theory]
@@ -122,16 +122,16 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
 
-        var reply = await SendMarkAsync(scheduler);
+        var reply = await SendMarkSucceededAsync(scheduler);
         Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
-        if (isUpgraded) mark.Raised.SetResult();
-        else mark.Raised.SetException(new IOException("the disk is full"));
+        if (isUpgraded) formatMarker.Upgrade.SetResult();
+        else formatMarker.Upgrade.SetException(new IOException("the disk is full"));
 
         Assert.Equal(isUpgraded, await reply is JobReply.Accepted);
         Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.Last.Length);
     }
 
-    private async Task<Task<JobReply>> SendMarkAsync(IActorRef scheduler)
+    private async Task<Task<JobReply>> SendMarkSucceededAsync(IActorRef scheduler)
     {
         await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s"));
         return scheduler.Ask<JobReply>(new JobCommand.MarkSucceeded(ExecutionId.Parse("a.20200101T000000Z"), "s1", "repaired"), Patience);
@@ -145,7 +145,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 
     private async Task<IActorRef> StartAsync(params string[] roles)
     {
-        Options = Options with { Formats = new FormatGate(mark, () => [roles.ToHashSet(StringComparer.Ordinal)], NullLogger.Instance, Clock) };
+        Options = Options with { Formats = new FormatGate(formatMarker, () => [roles.ToHashSet(StringComparer.Ordinal)], NullLogger.Instance, Clock) };
         await JoinAsync();
         return StartScheduler();
     }
@@ -157,18 +157,18 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
         Work = new ConnectorWork { Connector = connector }.With(field, value),
     };
 
-    private sealed class HeldMark : IFormatMark
+    private sealed class BlockingFormatMarker : IFormatMark
     {
-        public TaskCompletionSource Raised { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        public TaskCompletionSource Upgrade { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-        public bool IsAsked { get; private set; }
+        public bool WasRead { get; private set; }
 
         public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel)
         {
-            IsAsked = true;
+            WasRead = true;
             return Task.FromResult(StoreFormat.V2);
         }
 
-        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => Raised.Task;
+        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => Upgrade.Task;
     }
 }

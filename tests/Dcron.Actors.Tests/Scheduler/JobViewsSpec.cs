@@ -13,11 +13,11 @@ public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(outpu
     public async Task Shows_long_run_overrides_only_in_the_execution_view()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
         var (few, many) = (RunOverrides.None with { Arguments = ["--full"] }, RunOverrides.None with { Arguments = [new string('x', 100_000)] });
-        await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few });
-        var run = await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many });
+        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few });
+        var run = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many });
 
         var open = (await FindAsync(partition, "a"))!.Open;
         Assert.Equal(["--full", "(too long to be shown here)"], open.Select(o => Assert.Single(o.Request.Overrides.Arguments)));
@@ -27,7 +27,7 @@ public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(outpu
     private async Task<ExecutionView?> FindAsync(IActorRef partition, ExecutionId execution)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new AskOpen(execution).AnswerIn, asker.Ref));
+        partition.Tell(new PartitionQuery(new AskOpen(execution).Evaluate, asker.Ref));
         return (await asker.ExpectMsgAsync<OpenFound>()).Execution;
     }
 }

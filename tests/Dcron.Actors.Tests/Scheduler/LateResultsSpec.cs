@@ -24,17 +24,17 @@ public sealed class LateResultsSpec
     private static readonly DateTimeOffset Due = Noon.AddSeconds(10);
     private static readonly JobId Job = JobId.Of("payroll");
     private static readonly Incarnation Old = new(0xa1);
-    private static readonly Incarnation Young = new(0xb2);
+    private static readonly Incarnation Newer = new(0xb2);
 
-    private readonly KeptLog log = new();
+    private readonly RecordingLog log = new();
     private readonly Partition partition;
 
     public LateResultsSpec()
     {
         partition = new Partition(DcronSettings.From(DcronSettings.Reference), log);
-        partition.TakeOver(Noon);
-        Ready(Old);
-        Round(Noon, r => r.Take(new Asked(new JobCommand.Put(new JobDefinition { Name = Job, Schedule = ScheduleParser.Parse("@at 2026-11-24T12:00:10Z", null, Job), Work = new NoopWork() }), new Mailbox("client", _ => { }))));
+        partition.BeginTerm(Noon);
+        ReportNodeReady(Old);
+        RunRound(Noon, r => r.Handle(new RoutedCommand(new JobCommand.Put(new JobDefinition { Name = Job, Schedule = ScheduleParser.Parse("@at 2026-11-24T12:00:10Z", null, Job), Work = new NoopWork() }), new CallbackActorRef("client", _ => { }))));
     }
 
     private AttemptId Attempt => new(ExecutionId.Scheduled(Job, Due), "n1", 1);
@@ -42,11 +42,11 @@ public sealed class LateResultsSpec
     [Fact]
     public void Logs_both_outcomes_when_a_lost_attempt_reports_a_result()
     {
-        Round(Due.AddSeconds(1), r => r.Take(Started(Old)));
-        Round(Due.AddSeconds(2), r => r.Take(new NodeGone(Old)));
+        RunRound(Due.AddSeconds(1), r => r.Handle(Started(Old)));
+        RunRound(Due.AddSeconds(2), r => r.Handle(new NodeGone(Old)));
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
 
-        var events = Round(Due.AddSeconds(9), r => r.Take(Finished(Old)));
+        var events = RunRound(Due.AddSeconds(9), r => r.Handle(Finished(Old)));
 
         Assert.Empty(events);
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
@@ -59,14 +59,14 @@ public sealed class LateResultsSpec
     [Fact]
     public void Recognizes_a_late_result_after_a_failover()
     {
-        Round(Due.AddSeconds(1), r => r.Take(Started(Old)));
-        Round(Due.AddSeconds(2), r => r.Take(new NodeGone(Old)));
+        RunRound(Due.AddSeconds(1), r => r.Handle(Started(Old)));
+        RunRound(Due.AddSeconds(2), r => r.Handle(new NodeGone(Old)));
         var next = new Partition(DcronSettings.From(DcronSettings.Reference), log);
         next.Recover(new PartitionSnapshot(partition.Jobs.Snapshot(), [], []));
-        next.TakeOver(Due.AddSeconds(3));
+        next.BeginTerm(Due.AddSeconds(3));
 
         var round = new PartitionRound(next, Due.AddSeconds(9));
-        round.Take(Finished(Old));
+        round.Handle(Finished(Old));
 
         Assert.Empty(round.Events);
         Assert.Contains("it was already recorded as Lost", Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text);
@@ -75,9 +75,9 @@ public sealed class LateResultsSpec
     [Fact]
     public void Logs_a_duplicate_result_only_at_debug_level()
     {
-        Round(Due.AddSeconds(1), r => r.Take(Finished(Old)));
+        RunRound(Due.AddSeconds(1), r => r.Handle(Finished(Old)));
 
-        Assert.Empty(Round(Due.AddSeconds(2), r => r.Take(Finished(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Old))));
 
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
         Assert.Contains(log.Lines, l => l.Level == LogLevel.DebugLevel && l.Text.StartsWith(
@@ -88,28 +88,28 @@ public sealed class LateResultsSpec
     public void Ignores_a_result_from_an_earlier_incarnation_of_the_owning_node()
     {
         // The old process shuts down gracefully, and the attempt moves to the node's new process.
-        Round(Noon.AddSeconds(1), r => r.Take(new NodeGone(Old, Noon)));
-        Ready(Young);
-        Round(Noon.AddSeconds(2), r => r.TakeDue([Job]));
-        Assert.Equal(Young, Assert.Single(Assert.Single(partition.Jobs.Find(Job)!.Open).Attempts).On);
+        RunRound(Noon.AddSeconds(1), r => r.Handle(new NodeGone(Old, Noon)));
+        ReportNodeReady(Newer);
+        RunRound(Noon.AddSeconds(2), r => r.PlanDueJobs([Job]));
+        Assert.Equal(Newer, Assert.Single(Assert.Single(partition.Jobs.Find(Job)!.Open).Attempts).On);
 
-        Assert.Empty(Round(Due, r => r.Take(Started(Old))));
-        Assert.Empty(Round(Due.AddSeconds(1), r => r.Take(Finished(Old))));
-        Assert.Empty(Round(Due.AddSeconds(2), r => r.Take(Finished(Old))));
+        Assert.Empty(RunRound(Due, r => r.Handle(Started(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(1), r => r.Handle(Finished(Old))));
+        Assert.Empty(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Old))));
 
         Assert.False(partition.HasStarted(Attempt));
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
         Assert.Equal($"Ignoring a result for attempt {Attempt} from a process of node n1 that does not own it (incarnation a1; "
             + "the owner is b2), which reported Succeeded.", line);
-        Assert.Contains(Round(Due.AddSeconds(3), r => r.Take(Finished(Young))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
+        Assert.Contains(RunRound(Due.AddSeconds(3), r => r.Handle(Finished(Newer))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
     }
 
     [Fact]
     public void Accepts_a_result_from_the_process_that_adopted_the_attempt()
     {
-        Round(Due.AddSeconds(1), r => r.Take(new NodeReady(Node(Young), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Finished, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Finished, Due)], 0, 1, [Old])));
 
-        Assert.Contains(Round(Due.AddSeconds(2), r => r.Take(Finished(Young))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
+        Assert.Contains(RunRound(Due.AddSeconds(2), r => r.Handle(Finished(Newer))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
     }
 
@@ -117,32 +117,32 @@ public sealed class LateResultsSpec
     [Fact]
     public void Cancels_a_revocation_if_the_adopting_process_reports_the_attempt_as_running()
     {
-        Round(Due.AddSeconds(1), r => r.Take(new NodeGone(Old)));
+        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeGone(Old)));
         var edited = partition.Jobs.Find(Job)!.Definition with { Timeout = TimeSpan.FromHours(1) };
-        Round(Due.AddSeconds(2), r => r.Take(new Asked(new JobCommand.Put(edited), new Mailbox("client", _ => { }))));
-        Assert.True(partition.Jobs.Find(Job)!.Revoking);
+        RunRound(Due.AddSeconds(2), r => r.Handle(new RoutedCommand(new JobCommand.Put(edited), new CallbackActorRef("client", _ => { }))));
+        Assert.True(partition.Jobs.Find(Job)!.IsRevoking);
 
-        Round(Due.AddSeconds(3), r => r.Take(new NodeReady(Node(Young), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(3), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
 
-        Assert.False(partition.Jobs.Find(Job)!.Revoking);
+        Assert.False(partition.Jobs.Find(Job)!.IsRevoking);
         Assert.True(partition.HasStarted(Attempt));
     }
 
     [Fact]
     public void Routes_orders_for_a_dead_process_to_its_successor()
     {
-        Round(Due.AddSeconds(1), r => r.Take(new NodeReady(Node(Young), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
+        RunRound(Due.AddSeconds(1), r => r.Handle(new NodeReady(Node(Newer), ActorRefs.Nobody, [new LedgerEntry(Attempt, LedgerPhase.Running, Due)], 0, 1, [Old])));
 
-        Assert.Equal((Young, Young), (partition.Nodes.Answering(Old), partition.Nodes.Answering(Young)));
+        Assert.Equal((Newer, Newer), (partition.Nodes.GetResponsibleProcess(Old), partition.Nodes.GetResponsibleProcess(Newer)));
     }
 
-    private void Ready(Incarnation on) => Round(Noon, r => r.Take(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
+    private void ReportNodeReady(Incarnation on) => RunRound(Noon, r => r.Handle(new NodeReady(Node(on), ActorRefs.Nobody, [], 0, 1, [])));
 
-    private IReadOnlyList<JobEvent> Round(DateTimeOffset at, Action<PartitionRound> take)
+    private IReadOnlyList<JobEvent> RunRound(DateTimeOffset at, Action<PartitionRound> action)
     {
         var round = new PartitionRound(partition, at);
-        take(round);
-        round.Conclude(ActorRefs.Nobody);
+        action(round);
+        round.Complete(ActorRefs.Nobody);
         return round.Events;
     }
 

@@ -15,25 +15,25 @@ public sealed class ListedJobsSpec
     [InlineData("", "", 3, false, "", false)]
     public void Merges_the_partition_lists_into_one_sorted_page(string one, string two, int limit, bool more, string page, bool thereIsMore)
     {
-        var merged = ListedJobs.Merge([Listed(one, more), Listed(two, more: false)], new ListJobs(null, limit));
+        var merged = ListedJobs.Merge([JobPage(one, more), JobPage(two, more: false)], new ListJobs(null, limit));
 
-        Assert.Equal((page, thereIsMore), (SomeJobs.Names(merged.Items), merged.More));
+        Assert.Equal((page, thereIsMore), (SampleJobViews.Names(merged.Items), merged.More));
     }
 
     // A partition with a truncated list may hold more names after the last one that it returned.
     [Fact]
     public void A_page_of_deleted_jobs_ends_at_the_last_name_of_a_truncated_list()
     {
-        var merged = ListedJobs.Merge([Deleted("a c", more: true), Deleted("b d", more: false)], new ListJobs(null, 10) { Deleted = true });
+        var merged = ListedJobs.Merge([DeletedJobPage("a c", more: true), DeletedJobPage("b d", more: false)], new ListJobs(null, 10) { Deleted = true });
 
         Assert.Equal("a b c", string.Join(' ', merged.Deleted.Select(d => d.Name)));
         Assert.True(merged.More);
     }
 
-    private static JobsListed Listed(string names, bool more) => new([.. Split(names).Select(name => SomeJobs.Job(name))], more);
+    private static JobsListed JobPage(string names, bool more) => new([.. Split(names).Select(name => SampleJobViews.Job(name))], more);
 
-    private static JobsListed Deleted(string names, bool more) =>
-        new([], more) { Deleted = [.. Split(names).Select(name => new DeletedJob(JobId.Of(name), SomeJobs.Noon, null, []))] };
+    private static JobsListed DeletedJobPage(string names, bool more) =>
+        new([], more) { Deleted = [.. Split(names).Select(name => new DeletedJob(JobId.Of(name), SampleJobViews.Noon, null, []))] };
 
     private static string[] Split(string names) => names.Split(' ', StringSplitOptions.RemoveEmptyEntries);
 }

@@ -13,9 +13,9 @@ public sealed class LoadWatchSpec
         Assert.Null(loads.Next);
         Assert.False(loads.TakeDue(Noon));
 
-        loads.Want(Noon);
+        loads.Enable(Noon);
         Assert.True(loads.TakeDue(Noon));
-        loads.Want(Noon.AddSeconds(1));
+        loads.Enable(Noon.AddSeconds(1));
 
         Assert.Equal(Noon.AddSeconds(2), loads.Next);
         Assert.False(loads.TakeDue(Noon.AddSeconds(1)));
@@ -26,7 +26,7 @@ public sealed class LoadWatchSpec
     public void Keeps_polling_if_the_clock_is_set_back()
     {
         var loads = new LoadWatch();
-        loads.Want(Noon);
+        loads.Enable(Noon);
         loads.TakeDue(Noon);
 
         Assert.True(loads.TakeDue(Noon.AddHours(-1)));

@@ -25,23 +25,23 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     public async Task Detects_a_hung_run_without_an_SLA_from_durations_of_an_earlier_term(int successes, bool hasOwnLimit, bool fires)
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         var expect = hasOwnLimit ? new Expectations { RunsAtMost = new RunLength(TimeSpan.FromHours(1)) } : Expectations.None;
         await PutAsync(partition, Job("a", "@manually") with { Expect = expect });
         for (var i = 0; i < successes; i++)
-            Report(partition, new Report.Finished(await RunAsync(partition, $"m{i}"), new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(-20), Noon)));
+            SendReports(partition, new Report.Finished(await RunAsync(partition, $"m{i}"), new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(-20), Noon)));
         await FindAsync(partition, "a");
-        partition = await TakeOverAsync(partition);
-        Ready(partition);
-        Report(partition, new Report.Started(await RunAsync(partition, "hung"), Noon));
+        partition = await FailOverAsync(partition);
+        ConnectNode1(partition);
+        SendReports(partition, new Report.Started(await RunAsync(partition, "hung"), Noon));
         var facts = new PartitionAlertFacts([partition], Until.Patience);
 
         await AdvanceToAsync(partition, Noon.AddSeconds(320));
-        Assert.Empty(await facts.StuckAsync(Cancel));
+        Assert.Empty(await facts.FindStuckJobsAsync(Cancel));
         await AdvanceToAsync(partition, Noon.AddSeconds(332));
 
-        Assert.Equal(fires ? [Name] : [], await facts.StuckAsync(Cancel));
-        var found = JobIncidents.Judge((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
+        Assert.Equal(fires ? [Name] : [], await facts.FindStuckJobsAsync(Cancel));
+        var found = JobIncidents.Evaluate((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
         Assert.Equal(fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
     }
 
@@ -63,5 +63,5 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
     }
 
     private async Task<AttemptId> RunAsync(IActorRef partition, string suffix) =>
-        new((await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution, "n1", 1);
+        new((await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution, "n1", 1);
 }

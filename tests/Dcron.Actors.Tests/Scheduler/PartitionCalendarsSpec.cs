@@ -14,12 +14,12 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private static readonly CalendarId Name = CalendarId.Of("c");
-    private static readonly CalendarDefinition Nothing = new() { Name = Name };
+    private static readonly CalendarDefinition EmptyCalendar = new() { Name = Name };
 
     // Excludes the minute from 12:01, when the jobs of these tests are due.
-    private static readonly CalendarDefinition AMinute = Nothing with { Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
+    private static readonly CalendarDefinition OneMinuteCalendar = EmptyCalendar with { Windows = [new CalendarWindow(ScheduleParser.Parse("@at 2026-11-24T12:01:00Z", null, JobId.Of("c")), TimeSpan.FromMinutes(1))] };
 
-    private TestProbe Keeper => field ??= CreateTestProbe("keeper");
+    private TestProbe CalendarProbe => field ??= CreateTestProbe("keeper");
 
     [Fact]
     public async Task Acknowledges_the_calendars_once_they_are_in_the_journal()
@@ -27,12 +27,12 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         var partition = await StartAsync();
         Journal.Hold("partition-0");
 
-        Tell(partition, 1, Nothing);
-        await Journal.HeldAsync();
-        await NothingCameAsync(Keeper);
-        Journal.LetGo();
+        SendCalendars(partition, 1, EmptyCalendar);
+        await Journal.WaitForHeldWriteAsync();
+        await AssertNoMessageAsync(CalendarProbe);
+        Journal.ReleaseWrites();
 
-        Assert.Equal((0, 1L), await RecordedAsync());
+        Assert.Equal((0, 1L), await ExpectRecordedAsync());
         Assert.Equal(1, Assert.Single(Entries.OfType<CalendarEntry>()).Version);
     }
 
@@ -41,12 +41,12 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     {
         var partition = await StartAsync();
         var other = new CalendarDefinition { Name = CalendarId.Of("other"), Weekly = [DayOfWeek.Sunday] };
-        Tell(partition, 1, Nothing, other);
-        await RecordedAsync();
-        Tell(partition, 2, AMinute);
-        await RecordedAsync();
-        Tell(partition, 2, AMinute);
-        await RecordedAsync();
+        SendCalendars(partition, 1, EmptyCalendar, other);
+        await ExpectRecordedAsync();
+        SendCalendars(partition, 2, OneMinuteCalendar);
+        await ExpectRecordedAsync();
+        SendCalendars(partition, 2, OneMinuteCalendar);
+        await ExpectRecordedAsync();
 
         var last = Entries.OfType<CalendarEntry>().Last();
         Assert.Equal(2, Entries.OfType<CalendarEntry>().Count());
@@ -58,21 +58,21 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     public async Task Revokes_a_newly_excluded_attempt_before_acknowledging_the_calendar()
     {
         var partition = await StartAsync();
-        Tell(partition, 1, Nothing);
-        await RecordedAsync();
-        var armed = await ArmedAsync(partition, Named("a"));
+        SendCalendars(partition, 1, EmptyCalendar);
+        await ExpectRecordedAsync();
+        var armed = await PutAndArmAsync(partition, JobWithCalendar("a"));
 
-        Tell(partition, 2, AMinute);
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        await SettledAsync(partition);
-        await NothingCameAsync(Keeper);
-        Report(partition, new Report.Disarmed(disarm.Attempt, disarm.Revocation));
+        SendCalendars(partition, 2, OneMinuteCalendar);
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(CalendarProbe);
+        SendReports(partition, new Report.Disarmed(disarm.Attempt, disarm.Revocation));
 
-        Assert.Equal((0, 2L), await RecordedAsync());
+        Assert.Equal((0, 2L), await ExpectRecordedAsync());
         Assert.Equal(armed.Id, disarm.Attempt);
         Assert.Empty((await FindAsync(partition, "a"))!.Open);
         await AdvanceToAsync(partition, Due);
-        await WrittenAsync(partition);
+        await WaitForWritesAsync(partition);
         Assert.Equal("calendar 'c': its window from 2026-11-24T12:01:00Z, 1m long", Assert.Single(Events.OfType<JobEvent.DueTimesSkipped>()).Reason);
     }
 
@@ -80,29 +80,29 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     public async Task Acknowledges_after_the_timeout_and_names_the_unresponsive_node()
     {
         var partition = await StartAsync();
-        Tell(partition, 1, Nothing);
-        await RecordedAsync();
-        await ArmedAsync(partition, Named("a"));
-        Tell(partition, 2, AMinute);
-        await OrderAsync<Order.Disarm>(Link1);
+        SendCalendars(partition, 1, EmptyCalendar);
+        await ExpectRecordedAsync();
+        await PutAndArmAsync(partition, JobWithCalendar("a"));
+        SendCalendars(partition, 2, OneMinuteCalendar);
+        await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout);
 
-        Assert.Equal(["n1"], (await Keeper.ExpectMsgAsync<CalendarsRecorded>()).Unreached);
+        Assert.Equal(["n1"], (await CalendarProbe.ExpectMsgAsync<CalendarsRecorded>()).Unreached);
     }
 
     [Fact]
     public async Task Applies_journaled_calendars_after_a_failover()
     {
         var partition = await StartAsync();
-        Tell(partition, 1, AMinute);
-        await RecordedAsync();
-        await PutAsync(partition, Named("a"));
+        SendCalendars(partition, 1, OneMinuteCalendar);
+        await ExpectRecordedAsync();
+        await PutAsync(partition, JobWithCalendar("a"));
 
-        partition = await TakeOverAsync(partition);
-        Ready(partition);
+        partition = await FailOverAsync(partition);
+        ConnectNode1(partition);
         await AdvanceToAsync(partition, Due);
-        await WrittenAsync(partition);
+        await WaitForWritesAsync(partition);
 
         Assert.Contains("calendar 'c'", Assert.Single(Events.OfType<JobEvent.DueTimesSkipped>()).Reason);
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
@@ -113,42 +113,42 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     {
         Settings = Settings with { SnapshotAfterEvents = 1 };
         var partition = await StartAsync();
-        Tell(partition, 1, AMinute);
-        await RecordedAsync();
-        for (var i = 0; i < 5; i++) await PutAsync(partition, Named("a") with { Description = $"{i}" });
+        SendCalendars(partition, 1, OneMinuteCalendar);
+        await ExpectRecordedAsync();
+        for (var i = 0; i < 5; i++) await PutAsync(partition, JobWithCalendar("a") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.True(Journal.Snapshots("partition-0").Length >= 2));
 
-        partition = await TakeOverAsync(partition);
+        partition = await FailOverAsync(partition);
 
-        Assert.Equal("c", Assert.Single((await FoundAsync(partition, "a")).Calendars).Name.Value);
+        Assert.Equal("c", Assert.Single((await QueryJobAsync(partition, "a")).Calendars).Name.Value);
     }
 
     [Fact]
     public async Task Rejects_a_job_whose_calendar_is_missing_or_being_deleted()
     {
         var partition = await StartAsync();
-        Assert.Contains("does not exist", (await ReplyAsync<JobReply.Refused>(partition, new JobCommand.Put(Named("a")))).Reason);
-        Tell(partition, 1, Nothing);
-        await RecordedAsync();
+        Assert.Contains("does not exist", (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason);
+        SendCalendars(partition, 1, EmptyCalendar);
+        await ExpectRecordedAsync();
 
-        partition.Tell(new AskCalendarUsers(Name, Keeper.Ref));
-        Assert.Equal(0, (await Keeper.ExpectMsgAsync<CalendarUsers>()).Count);
-        Assert.Contains("is being deleted", (await ReplyAsync<JobReply.Refused>(partition, new JobCommand.Put(Named("a")))).Reason);
+        partition.Tell(new AskCalendarUsers(Name, CalendarProbe.Ref));
+        Assert.Equal(0, (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).Count);
+        Assert.Contains("is being deleted", (await AskAndExpectAsync<JobReply.Refused>(partition, new JobCommand.Put(JobWithCalendar("a")))).Reason);
 
-        Tell(partition, 1, Nothing);
-        await RecordedAsync();
-        await PutAsync(partition, Named("a"));
-        partition.Tell(new AskCalendarUsers(Name, Keeper.Ref));
-        Assert.Equal(["a"], (await Keeper.ExpectMsgAsync<CalendarUsers>()).First.Select(j => j.Value));
+        SendCalendars(partition, 1, EmptyCalendar);
+        await ExpectRecordedAsync();
+        await PutAsync(partition, JobWithCalendar("a"));
+        partition.Tell(new AskCalendarUsers(Name, CalendarProbe.Ref));
+        Assert.Equal(["a"], (await CalendarProbe.ExpectMsgAsync<CalendarUsers>()).First.Select(j => j.Value));
     }
 
     [Fact]
     public async Task Shows_the_next_due_times_and_the_excluded_ones()
     {
         var partition = await StartAsync();
-        Tell(partition, 1, AMinute);
-        await RecordedAsync();
-        await PutAsync(partition, Named("a", "0 * * * * *"));
+        SendCalendars(partition, 1, OneMinuteCalendar);
+        await ExpectRecordedAsync();
+        await PutAsync(partition, JobWithCalendar("a", "0 * * * * *"));
 
         var view = (await FindAsync(partition, "a"))!;
 
@@ -156,24 +156,24 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
         Assert.Equal(Due, Assert.Single(view.NextExcluded).Due);
     }
 
-    private void Tell(IActorRef partition, long version, params CalendarDefinition[] calendars) =>
-        partition.Tell(new CalendarsUpdate(CalendarCatalogue.Of(version, calendars), Keeper.Ref));
+    private void SendCalendars(IActorRef partition, long version, params CalendarDefinition[] calendars) =>
+        partition.Tell(new CalendarsUpdate(CalendarCatalogue.Create(version, calendars), CalendarProbe.Ref));
 
-    private async Task<(int Partition, long Version)> RecordedAsync()
+    private async Task<(int Partition, long Version)> ExpectRecordedAsync()
     {
-        var recorded = await Keeper.ExpectMsgAsync<CalendarsRecorded>();
+        var recorded = await CalendarProbe.ExpectMsgAsync<CalendarsRecorded>();
         return (recorded.Partition, recorded.Version);
     }
 
-    private async Task<JobFound> FoundAsync(IActorRef partition, string job)
+    private async Task<JobFound> QueryJobAsync(IActorRef partition, string job)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).AnswerIn, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).Evaluate, asker.Ref));
         return await asker.ExpectMsgAsync<JobFound>();
     }
 
     // A query is answered only after all earlier decisions are in the journal.
-    private async Task WrittenAsync(IActorRef partition) => await FindAsync(partition, "a");
+    private async Task WaitForWritesAsync(IActorRef partition) => await FindAsync(partition, "a");
 
-    private static JobDefinition Named(string name, string schedule = "0 1 12 * * *") => Job(name, schedule) with { Calendars = [Name] };
+    private static JobDefinition JobWithCalendar(string name, string schedule = "0 1 12 * * *") => Job(name, schedule) with { Calendars = [Name] };
 }

@@ -12,13 +12,13 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Replies_to_a_pause_only_after_the_executor_has_disarmed()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
+        var armed = await PutAndArmAsync(partition, Job("a"));
 
-        var asker = Ask(partition, new JobCommand.Pause(JobId.Of("a"), "holiday"));
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        await SettledAsync(partition);
-        await NothingCameAsync(asker);
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), "holiday"));
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(asker);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
 
         Assert.Empty((await asker.ExpectMsgAsync<JobReply.Accepted>()).Unreached);
         Assert.Empty((await FindAsync(partition, "a"))!.Open);
@@ -28,12 +28,12 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Replies_to_a_pause_after_the_timeout_and_names_the_unresponsive_node()
     {
         var partition = await StartAsync();
-        await ArmedAsync(partition, Job("a"));
-        var asker = Ask(partition, new JobCommand.Pause(JobId.Of("a"), ""));
-        await OrderAsync<Order.Disarm>(Link1);
+        await PutAndArmAsync(partition, Job("a"));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout - TimeSpan.FromMilliseconds(1));
-        await NothingCameAsync(asker);
+        await AssertNoMessageAsync(asker);
         await AdvanceToAsync(partition, Clock.GetUtcNow() + TimeSpan.FromMilliseconds(1));
 
         Assert.Equal("n1", Assert.Single((await asker.ExpectMsgAsync<JobReply.Accepted>()).Unreached));
@@ -43,11 +43,11 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Replies_to_a_pause_when_the_executor_refuses_to_disarm()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        var asker = Ask(partition, new JobCommand.Pause(JobId.Of("a"), ""));
-        await OrderAsync<Order.Disarm>(Link1);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        var asker = SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        await ExpectOrderAsync<Order.Disarm>(Link1);
 
-        Report(partition, new Report.DisarmRefused(armed.Id));
+        SendReports(partition, new Report.DisarmRefused(armed.Id));
 
         Assert.Empty((await asker.ExpectMsgAsync<JobReply.Accepted>()).Unreached);
         Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.Open).Id);
@@ -57,27 +57,27 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Repeats_a_revocation_until_it_is_answered()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Ask(partition, new JobCommand.Pause(JobId.Of("a"), ""));
-        var first = await OrderAsync<Order.Disarm>(Link1);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var first = await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(2));
-        Assert.Equal(first, await OrderAsync<Order.Disarm>(Link1));
-        Report(partition, new Report.Disarmed(armed.Id, first.Revocation));
+        Assert.Equal(first, await ExpectOrderAsync<Order.Disarm>(Link1));
+        SendReports(partition, new Report.Disarmed(armed.Id, first.Revocation));
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(10));
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
     }
 
     [Fact]
     public async Task Ignores_the_reply_to_an_earlier_revocation()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Ask(partition, new JobCommand.Pause(JobId.Of("a"), ""));
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
 
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation - 1));
-        await SettledAsync(partition);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation - 1));
+        await DrainMailboxAsync(partition);
 
         Assert.Equal(armed.Id.Execution, Assert.Single((await FindAsync(partition, "a"))!.Open).Id);
     }
@@ -86,12 +86,12 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Does_not_revoke_a_started_attempt()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Report(partition, new Report.Started(armed.Id, Due));
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendReports(partition, new Report.Started(armed.Id, Due));
 
-        await ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
 
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
         Assert.Null(await FindAsync(partition, "a"));
     }
 
@@ -99,14 +99,14 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task Arms_the_new_definition_after_an_edit_once_the_old_one_is_disarmed()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
+        var armed = await PutAndArmAsync(partition, Job("a"));
         var edited = Job("a") with { Timeout = TimeSpan.FromSeconds(7) };
 
-        var asker = Ask(partition, new JobCommand.Put(edited));
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        var asker = SendCommand(partition, new JobCommand.Put(edited));
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
 
-        var again = (await OrderAsync<Order.Arm>(Link1)).Attempt;
+        var again = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal((armed.Id, 2, edited.Timeout), (again.Id, again.Revision, again.Timeout));
         Assert.Equal(JobChange.Updated, (await asker.ExpectMsgAsync<JobReply.Accepted>()).Change);
     }
@@ -115,16 +115,16 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     public async Task A_duplicate_run_request_starts_only_one_execution()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
 
-        var first = await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
-        await OrderAsync<Order.Arm>(Link1);
+        var first = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
+        await ExpectOrderAsync<Order.Arm>(Link1);
         await AdvanceToAsync(partition, Noon.AddSeconds(3));
-        var second = await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
+        var second = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1"));
 
         Assert.Equal(first, second);
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
     }
 
     [Fact]
@@ -134,7 +134,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
         await PutAsync(partition, Job("a"));
         var before = Entries.Length;
 
-        var reply = await ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Put(Job("a")));
+        var reply = await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Put(Job("a")));
 
         Assert.Equal((JobChange.None, 1), (reply.Change, reply.Revision));
         Assert.Equal(before, Entries.Length);
@@ -145,7 +145,7 @@ public sealed class PartitionCommandsSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
 
-        var reply = await ReplyAsync<JobReply.NotFound>(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        var reply = await AskAndExpectAsync<JobReply.NotFound>(partition, new JobCommand.Pause(JobId.Of("a"), ""));
 
         Assert.Equal(JobId.Of("a"), reply.Job);
     }

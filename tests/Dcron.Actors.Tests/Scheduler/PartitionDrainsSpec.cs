@@ -14,29 +14,29 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
     public async Task Moves_pending_attempts_off_a_drained_node()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Ready2(partition);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        ConnectNode2(partition);
 
         partition.Tell(Drained);
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
 
-        Assert.Equal(AttemptOf("a", "n2"), (await OrderAsync<Order.Arm>(Link2)).Attempt.Id);
+        Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }
 
     [Fact]
     public async Task Lets_running_attempts_finish_on_a_drained_node()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Report(partition, new Report.Started(armed.Id, Due));
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendReports(partition, new Report.Started(armed.Id, Due));
 
         partition.Tell(Drained);
-        await SettledAsync(partition);
-        await NothingCameAsync(Link1);
-        Report(partition, Finished(armed.Id, Outcome.Succeeded, Due.AddSeconds(1)));
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
+        SendReports(partition, Finished(armed.Id, Outcome.Succeeded, Due.AddSeconds(1)));
 
-        await OrderAsync<Order.Acknowledge>(Link1);
+        await ExpectOrderAsync<Order.Acknowledge>(Link1);
         Assert.Equal(Outcome.Succeeded, (await FindAsync(partition, "a"))!.Last[0].Outcome);
     }
 
@@ -45,16 +45,16 @@ public sealed class PartitionDrainsSpec(ITestOutputHelper output) : PartitionTes
     {
         var partition = await StartAsync();
         partition.Tell(Drained);
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
-        await NothingCameAsync(Link1);
-        Ready(partition);
-        await SettledAsync(partition);
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
+        ConnectNode1(partition);
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
 
         partition.Tell(Drains.None);
 
-        Assert.Equal("a", (await OrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution.Job.Value);
+        Assert.Equal("a", (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution.Job.Value);
     }
 }

@@ -18,19 +18,19 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     public async Task Retains_a_deleted_job_and_its_running_execution_across_a_failover()
     {
         var partition = await StartAsync();
-        var attempt = await ArmedAsync(partition, Job("a"));
-        Report(partition, new Report.Started(attempt.Id, Due));
-        await ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
+        var attempt = await PutAndArmAsync(partition, Job("a"));
+        SendReports(partition, new Report.Started(attempt.Id, Due));
+        await AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Delete(JobId.Of("a")));
 
         for (var takeovers = 0; takeovers < 2; takeovers++)
         {
-            var listed = await AskAsync<JobsListed>(partition, new ListJobs(null, 10) { Deleted = true }.AnswerIn);
-            var found = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true, WithDeleted = true }.AnswerIn);
+            var listed = await AskAsync<JobsListed>(partition, new ListJobs(null, 10) { Deleted = true }.Evaluate);
+            var found = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true, WithDeleted = true }.Evaluate);
 
             Assert.Equal("a", Assert.Single(listed.Deleted).Name.Value);
             Assert.Null(found.Job);
             Assert.Equal((1L, attempt.Id.Execution), (found.Deleted!.Definitions[0].Revision, Assert.Single(found.Left).Id));
-            if (takeovers == 0) partition = await TakeOverAsync(partition);
+            if (takeovers == 0) partition = await FailOverAsync(partition);
         }
     }
 
@@ -38,18 +38,18 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     public async Task Briefly_retains_the_attempts_of_a_finished_execution_across_a_failover()
     {
         var partition = await StartAsync();
-        var attempt = await ArmedAsync(partition, Job("a"));
-        Report(partition, Finished(attempt.Id, Outcome.Failed, Due));
-        await SettledAsync(partition);
+        var attempt = await PutAndArmAsync(partition, Job("a"));
+        SendReports(partition, Finished(attempt.Id, Outcome.Failed, Due));
+        await DrainMailboxAsync(partition);
 
-        var closed = (await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).AnswerIn)).Closed;
-        partition = await TakeOverAsync(partition);
-        var after = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true }.AnswerIn);
+        var closed = (await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed;
+        partition = await FailOverAsync(partition);
+        var after = await AskAsync<JobFound>(partition, new FindJob(JobId.Of("a")) { WithRuns = true }.Evaluate);
 
         Assert.Equal(Outcome.Failed, Assert.Single(closed!.Attempts).Result!.Outcome);
         Assert.Equal(attempt.Id, Assert.Single(Assert.Single(after.Closed).Attempts).Id);
-        Clock.Advance(ExecutionFacts.RecordUnderWay + TimeSpan.FromMinutes(1));
-        Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).AnswerIn)).Closed);
+        Clock.Advance(ExecutionFacts.RecordingGrace + TimeSpan.FromMinutes(1));
+        Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(attempt.Id.Execution).Evaluate)).Closed);
     }
 
     // The history was unavailable, so it has the first attempt but not yet the second.
@@ -57,30 +57,30 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     public async Task Retains_the_attempts_of_a_retried_execution_until_the_history_has_them()
     {
         var partition = await StartAsync();
-        var first = await ArmedAsync(partition, Job("a") with { Retry = RetryPolicy.None with { Attempts = 2 } });
-        Report(partition, Finished(first.Id, Outcome.Failed, Due));
+        var first = await PutAndArmAsync(partition, Job("a") with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        SendReports(partition, Finished(first.Id, Outcome.Failed, Due));
         var second = (await Link1.ExpectMsgAsync<SendOrders>()).Orders.OfType<Order.Arm>().Single().Attempt;
-        Report(partition, Finished(second.Id, Outcome.Succeeded, Due));
-        await SettledAsync(partition);
-        partition = await TakeOverAsync(partition);
+        SendReports(partition, Finished(second.Id, Outcome.Succeeded, Due));
+        await DrainMailboxAsync(partition);
+        partition = await FailOverAsync(partition);
 
         foreach (var recorded in new[] { new[] { first }, [first, second] })
         {
             await AdvanceToAsync(partition, Clock.GetUtcNow().AddMinutes(2));
-            Assert.Equal(2, (await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).AnswerIn)).Closed!.Attempts.Length);
-            Assert.Equal(first.Id.Execution, Assert.Single((await ToldAsync()).Unrecorded));
+            Assert.Equal(2, (await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).Evaluate)).Closed!.Attempts.Length);
+            Assert.Equal(first.Id.Execution, Assert.Single((await ReadFeedAsync()).Unrecorded));
             await History.FishForMessageAsync(m => m is ReadRange { Through: var due } && due == Due);
             History.Reply(new RangeRead(new RecordedRange([new RecordedExecution(first.Id.Execution, [.. recorded.Select(Record)])], [])));
         }
 
         // The history's reply is not ordered with the test's messages, so poll.
-        await AwaitConditionAsync(async () => (await ToldAsync()).Unrecorded.IsEmpty);
-        Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).AnswerIn)).Closed);
+        await AwaitConditionAsync(async () => (await ReadFeedAsync()).Unrecorded.IsEmpty);
+        Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).Evaluate)).Closed);
 
-        async Task<JobsUpdate> ToldAsync()
+        async Task<JobsUpdate> ReadFeedAsync()
         {
             var projection = CreateTestProbe();
-            partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: true, 0));
+            partition.Tell(new ProjectionSubscribed(projection.Ref, 8, Reload: true, 0));
             return (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         }
 
@@ -91,16 +91,16 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
     public async Task A_finished_execution_shows_the_start_time_after_its_overlap_wait()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a", "*/10 * * * * *") with { Overlap = OverlapPolicy.Queue });
         await AdvanceToAsync(partition, Noon.AddSeconds(25));
         var ids = new[] { 10, 20 }.Select(s => new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon.AddSeconds(s)), "n1", 1)).ToArray();
-        Report(partition, new Report.Finished(ids[0], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(10), Noon.AddSeconds(25))));
+        SendReports(partition, new Report.Finished(ids[0], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(10), Noon.AddSeconds(25))));
         await AdvanceToAsync(partition, Noon.AddSeconds(26));
-        Report(partition, new Report.Finished(ids[1], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(25), Noon.AddSeconds(26))));
-        await SettledAsync(partition);
+        SendReports(partition, new Report.Finished(ids[1], new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(25), Noon.AddSeconds(26))));
+        await DrainMailboxAsync(partition);
 
-        var closed = (await AskAsync<OpenFound>(partition, new AskOpen(ids[1].Execution).AnswerIn)).Closed;
+        var closed = (await AskAsync<OpenFound>(partition, new AskOpen(ids[1].Execution).Evaluate)).Closed;
 
         Assert.Equal(Noon.AddSeconds(25), Assert.Single(closed!.Attempts).StartAt);
     }

@@ -9,36 +9,36 @@ namespace Dcron.Actors.Tests.Scheduler;
 /// <summary>How a partition applies label-wide and cluster-wide pauses.</summary>
 public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTest(output)
 {
-    private static readonly PauseRules All = PauseRules.None.With(new PauseRule(null, "moving", "ada", Noon, null));
+    private static readonly PauseRules ClusterPause = PauseRules.None.With(new PauseRule(null, "moving", "ada", Noon, null));
 
     [Fact]
     public async Task Confirms_a_pause_only_after_armed_attempts_are_disarmed()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        var keeper = Tell(partition, All);
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        await SettledAsync(partition);
-        await NothingCameAsync(keeper);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        var keeper = SendPauses(partition, ClusterPause);
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(keeper);
 
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
 
-        var followed = await keeper.ExpectMsgAsync<PausesFollowed>();
+        var followed = await keeper.ExpectMsgAsync<PausesApplied>();
         Assert.Equal((0, 1, 0), (followed.Index, followed.Version, followed.Unreached.Count));
-        Assert.Equal(All.Version, Entries.OfType<PauseRules>().Single().Version);
+        Assert.Equal(ClusterPause.Version, Entries.OfType<PauseRules>().Single().Version);
     }
 
     [Fact]
     public async Task Names_the_node_that_did_not_confirm_in_time()
     {
         var partition = await StartAsync();
-        await ArmedAsync(partition, Job("a"));
-        var keeper = Tell(partition, All);
-        await OrderAsync<Order.Disarm>(Link1);
+        await PutAndArmAsync(partition, Job("a"));
+        var keeper = SendPauses(partition, ClusterPause);
+        await ExpectOrderAsync<Order.Disarm>(Link1);
 
         await AdvanceToAsync(partition, Clock.GetUtcNow() + Settings.RevocationTimeout);
 
-        Assert.Equal("n1", Assert.Single((await keeper.ExpectMsgAsync<PausesFollowed>()).Unreached));
+        Assert.Equal("n1", Assert.Single((await keeper.ExpectMsgAsync<PausesApplied>()).Unreached));
     }
 
     [Fact]
@@ -46,13 +46,13 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
     {
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
-        await Tell(partition, All).ExpectMsgAsync<PausesFollowed>();
-        partition = await TakeOverAsync(partition);
+        await SendPauses(partition, ClusterPause).ExpectMsgAsync<PausesApplied>();
+        partition = await FailOverAsync(partition);
         await PutAsync(partition, Job("b"));
         Assert.Equal("all", (await FindAsync(partition, "b"))!.Pause?.Rule);
         var before = Entries.Length;
 
-        await Tell(partition, All).ExpectMsgAsync<PausesFollowed>();
+        await SendPauses(partition, ClusterPause).ExpectMsgAsync<PausesApplied>();
 
         Assert.Equal(before, Entries.Length);
     }
@@ -62,18 +62,18 @@ public sealed class PartitionPausesSpec(ITestOutputHelper output) : PartitionTes
     {
         Settings = Settings with { SnapshotAfterEvents = 10 };
         var partition = await StartAsync();
-        await Tell(partition, All).ExpectMsgAsync<PausesFollowed>();
+        await SendPauses(partition, ClusterPause).ExpectMsgAsync<PausesApplied>();
         for (var i = 1; i <= 45; i++) await PutAsync(partition, Job("a") with { Description = $"{i}" });
-        partition = await TakeOverAsync(partition);
+        partition = await FailOverAsync(partition);
         await PutAsync(partition, Job("b"));
 
         Assert.Equal("all", (await FindAsync(partition, "b"))!.Pause?.Rule);
     }
 
-    private TestProbe Tell(IActorRef partition, PauseRules rules)
+    private TestProbe SendPauses(IActorRef partition, PauseRules rules)
     {
         var keeper = CreateTestProbe();
-        partition.Tell(new FollowPauses(rules, keeper.Ref));
+        partition.Tell(new ApplyPauses(rules, keeper.Ref));
         return keeper;
     }
 }

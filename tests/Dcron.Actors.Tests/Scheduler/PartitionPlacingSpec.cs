@@ -17,12 +17,12 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     public async Task Balances_by_reported_load_plus_its_own_placements()
     {
         var partition = await StartAsync();
-        Ready(partition);
-        Ready2(partition);
+        ConnectNode1(partition);
+        ConnectNode2(partition);
         await PutAsync(partition, Job("a0") with { Target = LessBusy });
         await Owner.ExpectMsgAsync<LoadsWanted>();
         for (var i = 1; i < 30; i++) await PutAsync(partition, Job($"a{i}") with { Target = LessBusy });
-        partition.Tell(new NodeLoads([Said("n1", 20), Said("n2", 0)]));
+        partition.Tell(new NodeLoads([NodeWithLoad("n1", 20), NodeWithLoad("n2", 0)]));
 
         // All 30 are planned in one round. The first 20 go to n2 to match the load of n1, and the rest are split evenly.
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
@@ -39,14 +39,14 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
 
-        await NothingCameAsync(Owner);
+        await AssertNoMessageAsync(Owner);
     }
 
     [Fact]
     public async Task Shows_why_an_execution_is_unplaced()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a") with { Target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Wait = TimeSpan.FromHours(1) } });
         await AdvanceToAsync(partition, Due);
 
@@ -60,20 +60,20 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
     [InlineData(false, "n1")]
     public async Task A_new_partition_briefly_waits_for_executors_before_planning_an_all_nodes_job(bool secondReports, string nodes)
     {
-        Settings = Settings with { TakesLinks = true };
+        Settings = Settings with { AcceptsLinks = true };
         var partition = await StartAsync();
         partition.Tell(new NodesAwaited([N1.Incarnation, N2.Incarnation]));
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a", "14 0 12 * * *") with { Target = Target.AnyOneNode with { Nodes = null } });
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
 
-        if (secondReports) Ready2(partition);
+        if (secondReports) ConnectNode2(partition);
         else await AdvanceToAsync(partition, Noon.AddSeconds(8));
-        await OrderAsync<Order.Arm>(Link1);
+        await ExpectOrderAsync<Order.Arm>(Link1);
 
         Assert.Equal(nodes.Split(' '), Events.OfType<JobEvent.ExecutionPlanned>().Single().Attempts.Select(attempt => attempt.Node));
     }
 
-    private static NodeView Said(string name, int busy) =>
+    private static NodeView NodeWithLoad(string name, int busy) =>
         new(name, "", [], ImmutableSortedDictionary<string, string>.Empty, "up", busy, 0, 0, null) { MaxRunning = 200 };
 }

@@ -16,34 +16,34 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     public async Task Arms_an_attempt_at_the_arm_ahead_time_and_no_earlier()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
 
         // Planning runs half a second early, so that it does not delay work that starts on the whole second.
         await AdvanceToAsync(partition, Due.AddSeconds(-15).AddMilliseconds(-501));
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
         await AdvanceToAsync(partition, Due.AddSeconds(-15).AddMilliseconds(-500));
 
         var sent = await Link1.ExpectMsgAsync<SendOrders>();
         var armed = Assert.IsType<Order.Arm>(Assert.Single(sent.Orders)).Attempt;
-        Assert.Equal((AttemptOf("a"), Due, Session), (armed.Id, armed.StartAt, sent.Session));
+        Assert.Equal((AttemptIdFor("a"), Due, Session), (armed.Id, armed.StartAt, sent.Session));
     }
 
     [Fact]
     public async Task Sends_no_order_until_the_plan_is_persisted()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         Journal.Hold();
 
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
-        await Journal.HeldAsync();
-        await SettledAsync(partition);
-        await NothingCameAsync(Link1);
+        await Journal.WaitForHeldWriteAsync();
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
 
-        Journal.LetGo();
-        await OrderAsync<Order.Arm>(Link1);
+        Journal.ReleaseWrites();
+        await ExpectOrderAsync<Order.Arm>(Link1);
         Assert.Single(Events.OfType<JobEvent.ExecutionPlanned>());
     }
 
@@ -53,13 +53,13 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         var partition = await StartAsync();
         Journal.Hold();
 
-        var asker = Ask(partition, new JobCommand.Put(Job("a")));
-        await Journal.HeldAsync();
-        await SettledAsync(partition);
-        await NothingCameAsync(asker);
-        await NothingCameAsync(Watchers);
+        var asker = SendCommand(partition, new JobCommand.Put(Job("a")));
+        await Journal.WaitForHeldWriteAsync();
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(asker);
+        await AssertNoMessageAsync(Watchers);
 
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         await asker.ExpectMsgAsync<JobReply.Accepted>();
         var published = (UpdateBatch)(await Watchers.ExpectMsgAsync<Publish>()).Message;
         Assert.IsType<Update.JobChanged>(Assert.Single(published.Updates));
@@ -70,14 +70,14 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
         Journal.Hold();
-        Ask(partition, new JobCommand.Put(Job("a")));
-        await Journal.HeldAsync();
+        SendCommand(partition, new JobCommand.Put(Job("a")));
+        await Journal.WaitForHeldWriteAsync();
 
         var found = FindAsync(partition, "a");
-        await SettledAsync(partition);
+        await DrainMailboxAsync(partition);
         Assert.False(found.IsCompleted);
 
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         Assert.NotNull(await found);
     }
 
@@ -85,7 +85,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
     public async Task Writes_jobs_that_are_due_together_as_one_entry()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         for (var i = 0; i < 100; i++) await PutAsync(partition, Job($"a{i}"));
         var before = Entries.Length;
 
@@ -102,12 +102,12 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         var partition = await StartAsync();
         var before = Entries.Length;
         Journal.Hold();
-        var first = Ask(partition, new JobCommand.Put(Job("a")));
-        await Journal.HeldAsync();
+        var first = SendCommand(partition, new JobCommand.Put(Job("a")));
+        await Journal.WaitForHeldWriteAsync();
 
-        var further = Enumerable.Range(0, 50).Select(i => Ask(partition, new JobCommand.Put(Job($"b{i}")))).ToList();
-        await SettledAsync(partition);
-        Journal.LetGo();
+        var further = Enumerable.Range(0, 50).Select(i => SendCommand(partition, new JobCommand.Put(Job($"b{i}")))).ToList();
+        await DrainMailboxAsync(partition);
+        Journal.ReleaseWrites();
 
         await first.ExpectMsgAsync<JobReply.Accepted>();
         foreach (var asker in further) await asker.ExpectMsgAsync<JobReply.Accepted>();
@@ -128,7 +128,7 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         Assert.Equal(told.Number, (await History.ExpectMsgAsync<RecordFromScheduler>()).Number);
         partition.Tell(new SchedulerRecorded(told.Number));
         await AdvanceToAsync(partition, Clock.GetUtcNow().AddSeconds(30));
-        await NothingCameAsync(History);
+        await AssertNoMessageAsync(History);
     }
 
     [Fact]
@@ -138,36 +138,36 @@ public sealed class PartitionPlanningSpec(ITestOutputHelper output) : PartitionT
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due.AddSeconds(3));
 
-        Ready(partition);
+        ConnectNode1(partition);
 
-        Assert.Equal(AttemptOf("a"), (await OrderAsync<Order.Arm>(Link1)).Attempt.Id);
+        Assert.Equal(AttemptIdFor("a"), (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id);
     }
 
     [Fact]
     public async Task Plans_nothing_on_an_unreachable_node()
     {
         var partition = await StartAsync();
-        Ready(partition);
-        Ready2(partition);
+        ConnectNode1(partition);
+        ConnectNode2(partition);
         partition.Tell(new NodeUnavailable(N1.Incarnation));
         for (var i = 0; i < 20; i++) await PutAsync(partition, Job($"a{i}"));
 
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
 
         Assert.Equal(20, (await Link2.ExpectMsgAsync<SendOrders>()).Orders.Length);
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(Link1);
     }
 
     [Fact]
     public async Task Runs_only_reboot_jobs_when_the_cluster_starts()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("boot", "@reboot"));
         await PutAsync(partition, Job("a"));
 
         partition.Tell(new ClusterStarted());
 
-        Assert.Equal(new ExecutionId(JobId.Of("boot"), Noon, ""), (await OrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
+        Assert.Equal(new ExecutionId(JobId.Of("boot"), Noon, ""), (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
     }
 }

@@ -19,17 +19,17 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Recovers_all_earlier_changes_after_a_failed_write(bool rejected)
     {
         var partition = await StartSupervisedAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         if (rejected) Journal.RejectNext();
         else Journal.FailNext();
 
-        var asker = Ask(partition, new JobCommand.Put(Job("b")));
-        await UpAsync();
+        var asker = SendCommand(partition, new JobCommand.Put(Job("b")));
+        await ExpectPartitionUpAsync();
 
         Assert.Null(await FindAsync(partition, "b"));
         Assert.NotNull(await FindAsync(partition, "a"));
-        await NothingCameAsync(asker);
+        await AssertNoMessageAsync(asker);
         await PutAsync(partition, Job("b"));
     }
 
@@ -37,17 +37,17 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Plans_again_after_failing_to_persist_a_plan()
     {
         var partition = await StartSupervisedAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         Journal.FailNext();
 
-        await SettledAsync(await Sys.ActorSelection(partition.Path / "actor").ResolveOne(TimeSpan.FromSeconds(60)));
+        await DrainMailboxAsync(await Sys.ActorSelection(partition.Path / "actor").ResolveOne(TimeSpan.FromSeconds(60)));
         Clock.Advance(Due.AddSeconds(-15) - Noon);
-        await UpAsync();
-        await NothingCameAsync(Link1);
-        Ready(partition);
+        await ExpectPartitionUpAsync();
+        await AssertNoMessageAsync(Link1);
+        ConnectNode1(partition);
 
-        Assert.Equal(AttemptOf("a"), (await OrderAsync<Order.Arm>(Link1)).Attempt.Id);
+        Assert.Equal(AttemptIdFor("a"), (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id);
         Assert.Single(Events.OfType<JobEvent.ExecutionPlanned>());
     }
 
@@ -55,16 +55,16 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Cannot_write_once_a_later_term_has_begun()
     {
         var old = await StartAsync(1);
-        Ready(old);
+        ConnectNode1(old);
         await PutAsync(old, Job("a"));
         var young = await StartAsync(2);
         await WatchAsync(old);
 
-        var asker = Ask(old, new JobCommand.Put(Job("b")));
+        var asker = SendCommand(old, new JobCommand.Put(Job("b")));
         await ExpectTerminatedAsync(old);
 
-        await NothingCameAsync(asker);
-        await NothingCameAsync(Link1);
+        await AssertNoMessageAsync(asker);
+        await AssertNoMessageAsync(Link1);
         await PutAsync(young, Job("c"));
         Assert.Null(await FindAsync(young, "b"));
     }
@@ -75,11 +75,11 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         var young = await StartAsync(2);
         await PutAsync(young, Job("a"));
 
-        var old = Sys.ActorOf(PropsOf(1));
+        var old = Sys.ActorOf(PartitionProps(1));
         await WatchAsync(old);
 
         await ExpectTerminatedAsync(old);
-        await NothingCameAsync(Owner);
+        await AssertNoMessageAsync(Owner);
         Assert.DoesNotContain(new TermEntered(1), Entries);
     }
 
@@ -92,7 +92,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         for (var i = 1; i <= 15; i++) await PutAsync(young, Job("a") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("partition-0")), TimeSpan.FromSeconds(60));
 
-        var old = Sys.ActorOf(PropsOf(1));
+        var old = Sys.ActorOf(PartitionProps(1));
         await WatchAsync(old);
 
         await ExpectTerminatedAsync(old);
@@ -103,29 +103,29 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Adopts_a_planned_attempt_that_is_in_the_executor_ledger()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        partition = await TakeOverAsync(partition);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        partition = await FailOverAsync(partition);
         await AdvanceToAsync(partition, Due.AddSeconds(1));
 
-        Ready(partition, new LedgerEntry(armed.Id, LedgerPhase.Running, Due));
+        ConnectNode1(partition, new LedgerEntry(armed.Id, LedgerPhase.Running, Due));
         var open = Assert.Single((await FindAsync(partition, "a"))!.Open);
 
         Assert.Equal(Due, Assert.Single(open.Attempts).StartedAt);
-        await NothingCameAsync(Link1);
-        Report(partition, Finished(armed.Id, Outcome.Succeeded, Due));
-        await OrderAsync<Order.Acknowledge>(Link1);
+        await AssertNoMessageAsync(Link1);
+        SendReports(partition, Finished(armed.Id, Outcome.Succeeded, Due));
+        await ExpectOrderAsync<Order.Acknowledge>(Link1);
     }
 
     [Fact]
     public async Task Rearms_a_planned_attempt_that_is_missing_from_the_executor_ledger()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        partition = await TakeOverAsync(partition);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        partition = await FailOverAsync(partition);
 
-        Ready(partition);
+        ConnectNode1(partition);
 
-        Assert.Equal(armed, (await OrderAsync<Order.Arm>(Link1)).Attempt);
+        Assert.Equal(armed, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt);
         Assert.Single(Events.OfType<JobEvent.ExecutionPlanned>());
     }
 
@@ -134,30 +134,30 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     {
         var partition = await StartAsync();
 
-        Ready(partition, new LedgerEntry(AttemptOf("gone"), LedgerPhase.Armed, null));
+        ConnectNode1(partition, new LedgerEntry(AttemptIdFor("gone"), LedgerPhase.Armed, null));
 
-        Assert.Equal(AttemptOf("gone"), (await OrderAsync<Order.Disarm>(Link1)).Attempt);
+        Assert.Equal(AttemptIdFor("gone"), (await ExpectOrderAsync<Order.Disarm>(Link1)).Attempt);
     }
 
     [Fact]
     public async Task Moves_a_pending_attempt_off_a_node_that_left_the_cluster()
     {
         var partition = await StartAsync();
-        await ArmedAsync(partition, Job("a"));
-        partition = await TakeOverAsync(partition);
-        Ready2(partition);
+        await PutAndArmAsync(partition, Job("a"));
+        partition = await FailOverAsync(partition);
+        ConnectNode2(partition);
 
         partition.Tell(new NodesKnown([N2.Incarnation]));
 
-        Assert.Equal(AttemptOf("a", "n2"), (await OrderAsync<Order.Arm>(Link2)).Attempt.Id);
+        Assert.Equal(AttemptIdFor("a", "n2"), (await ExpectOrderAsync<Order.Arm>(Link2)).Attempt.Id);
     }
 
     [Fact]
     public async Task Marks_a_possibly_started_attempt_lost_if_its_node_left_the_cluster()
     {
         var partition = await StartAsync();
-        await ArmedAsync(partition, Job("a"));
-        partition = await TakeOverAsync(partition);
+        await PutAndArmAsync(partition, Job("a"));
+        partition = await FailOverAsync(partition);
         await AdvanceToAsync(partition, Due);
 
         partition.Tell(new NodesKnown(ImmutableHashSet<Incarnation>.Empty));
@@ -170,29 +170,29 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Keeps_an_attempt_armed_on_a_node_that_is_still_a_member()
     {
         var partition = await StartAsync();
-        await ArmedAsync(partition, Job("a"));
-        partition = await TakeOverAsync(partition);
-        Ready2(partition);
+        await PutAndArmAsync(partition, Job("a"));
+        partition = await FailOverAsync(partition);
+        ConnectNode2(partition);
 
         partition.Tell(new NodesKnown([N1.Incarnation, N2.Incarnation]));
 
         Assert.Single((await FindAsync(partition, "a"))!.Open);
-        await NothingCameAsync(Link2);
+        await AssertNoMessageAsync(Link2);
     }
 
     [Fact]
     public async Task Resends_an_unconfirmed_revocation_after_a_failover()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
-        Ask(partition, new JobCommand.Pause(JobId.Of("a"), ""));
-        await OrderAsync<Order.Disarm>(Link1);
-        partition = await TakeOverAsync(partition);
+        var armed = await PutAndArmAsync(partition, Job("a"));
+        SendCommand(partition, new JobCommand.Pause(JobId.Of("a"), ""));
+        await ExpectOrderAsync<Order.Disarm>(Link1);
+        partition = await FailOverAsync(partition);
 
-        Ready(partition, new LedgerEntry(armed.Id, LedgerPhase.Armed, null));
+        ConnectNode1(partition, new LedgerEntry(armed.Id, LedgerPhase.Armed, null));
 
-        var disarm = await OrderAsync<Order.Disarm>(Link1);
-        Report(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
+        var disarm = await ExpectOrderAsync<Order.Disarm>(Link1);
+        SendReports(partition, new Report.Disarmed(armed.Id, disarm.Revocation));
         Assert.Empty((await FindAsync(partition, "a"))!.Open);
     }
 
@@ -200,14 +200,14 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
     public async Task Runs_the_latest_due_time_of_an_outage_and_skips_the_others()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a", "0 */10 * * * *"));
         Clock.Advance(TimeSpan.FromMinutes(45));
-        partition = await TakeOverAsync(partition);
+        partition = await FailOverAsync(partition);
 
-        Ready(partition);
+        ConnectNode1(partition);
 
-        var caughtUp = (await OrderAsync<Order.Arm>(Link1)).Attempt;
+        var caughtUp = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal((Noon.AddMinutes(40), Trigger.CatchUp), (caughtUp.Id.Execution.Due, caughtUp.Trigger));
         Assert.Equal(Noon.AddMinutes(40).AddSeconds(-1), Events.OfType<JobEvent.DueTimesSkipped>().Single().Through);
     }
@@ -221,11 +221,11 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         await AwaitAssertAsync(() => Assert.Equal(2, Journal.Snapshots("partition-0").Length), TimeSpan.FromSeconds(60));
         await PutAsync(partition, Job("b"));
 
-        partition = await TakeOverAsync(partition);
+        partition = await FailOverAsync(partition);
 
         Assert.Equal("45", (await FindAsync(partition, "a"))!.Definition.Description);
         Assert.NotNull(await FindAsync(partition, "b"));
-        Assert.True(Journal.Replayed("partition-0") < 20, $"{Journal.Replayed("partition-0")} entries were replayed");
+        Assert.True(Journal.GetReplayCount("partition-0") < 20, $"{Journal.GetReplayCount("partition-0")} entries were replayed");
     }
 
     [Fact]
@@ -239,7 +239,7 @@ public sealed class PartitionRecoverySpec(ITestOutputHelper output) : PartitionT
         for (var i = 1; i <= 15; i++) await PutAsync(partition, Job("b") with { Description = $"{i}" });
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("partition-0")), TimeSpan.FromSeconds(60));
 
-        await TakeOverAsync(partition);
+        await FailOverAsync(partition);
 
         Assert.Equal(told.Skips, (await History.ExpectMsgAsync<RecordFromScheduler>()).Skips);
     }

@@ -20,9 +20,9 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     {
         var partition = await StartAsync();
         var before = Entries.Length;
-        Ready(partition);
-        Ready2(partition);
-        await SettledAsync(partition);
+        ConnectNode1(partition);
+        ConnectNode2(partition);
+        await DrainMailboxAsync(partition);
         Assert.Equal(before, Entries.Length);
 
         await PutAsync(partition, Job("a"));
@@ -37,10 +37,10 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     public async Task Records_each_change_of_a_node_status_once()
     {
         var partition = await StartAsync();
-        Ready(partition);
-        Ready(partition);
+        ConnectNode1(partition);
+        ConnectNode1(partition);
         partition.Tell(new NodeUnavailable(N1.Incarnation));
-        Ready(partition);
+        ConnectNode1(partition);
         partition.Tell(new NodeLeaving(N1.Incarnation));
         partition.Tell(new NodeUnavailable(N1.Incarnation, Removed: true));
         partition.Tell(new NodeGone(N1.Incarnation));
@@ -48,44 +48,44 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
 
         Assert.Equal(
             ["Able", "Unreachable", "Able", "Draining", "Gone"],
-            (await RosterAsync(partition)).Changes.Select(c => c.Standing.ToString()));
+            (await GetRosterAsync(partition)).Changes.Select(c => c.Standing.ToString()));
     }
 
     [Fact]
     public async Task Keeps_a_restarted_node_available_when_its_old_process_is_removed()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         partition.Tell(new NodeReady(N1 with { Incarnation = new Incarnation(77) }, Link1.Ref, [], 0, Session, []));
         partition.Tell(new NodeGone(N1.Incarnation));
         await PutAsync(partition, Job("a"));
 
-        Assert.Equal(["n1 Able"], (await RosterAsync(partition)).Changes.Select(c => $"{c.Node} {c.Standing}"));
+        Assert.Equal(["n1 Able"], (await GetRosterAsync(partition)).Changes.Select(c => $"{c.Node} {c.Standing}"));
     }
 
     [Fact]
     public async Task A_failover_keeps_the_roster_and_marks_unreported_nodes_as_unheard()
     {
         var partition = await StartAsync();
-        Ready(partition);
-        Ready2(partition);
+        ConnectNode1(partition);
+        ConnectNode2(partition);
         await PutAsync(partition, Job("a"));
         Clock.Advance(TimeSpan.FromSeconds(1));
 
-        var next = await TakeOverAsync(partition);
-        Ready2(next);
-        await SettledAsync(next);
+        var next = await FailOverAsync(partition);
+        ConnectNode2(next);
+        await DrainMailboxAsync(next);
 
-        var roster = await RosterAsync(next);
-        Assert.Equal(["n1 Able", "n2 Able"], roster.At(Noon)!.Values.Select(c => $"{c.Node} {c.Standing}"));
-        Assert.Equal(["n1 Unheard", "n2 Able"], roster.At(Clock.GetUtcNow())!.Values.Select(c => $"{c.Node} {c.Standing}"));
+        var roster = await GetRosterAsync(next);
+        Assert.Equal(["n1 Able", "n2 Able"], roster.GetStatesAt(Noon)!.Values.Select(c => $"{c.Node} {c.Standing}"));
+        Assert.Equal(["n1 Unheard", "n2 Able"], roster.GetStatesAt(Clock.GetUtcNow())!.Values.Select(c => $"{c.Node} {c.Standing}"));
     }
 
     [Fact]
     public async Task Persists_a_return_grace_immediately_if_the_node_has_attempts()
     {
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a"));
+        var armed = await PutAndArmAsync(partition, Job("a"));
         var grace = TimeSpan.FromMinutes(1);
 
         partition.Tell(new NodeReady(N1, Link1.Ref, [new LedgerEntry(armed.Id, LedgerPhase.Armed, null)], 0, Session, []) { ReturnGrace = grace });
@@ -101,19 +101,19 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     {
         var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), []);
         var partition = await StartAsync();
-        var armed = await ArmedAsync(partition, Job("a") with { Work = new ShellWork { Command = "true" } });
+        var armed = await PutAndArmAsync(partition, Job("a") with { Work = new ShellWork { Command = "true" } });
         Assert.Equal((Clock.GetUtcNow(), null), (armed.PlannedAt, armed.Request));
 
-        await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides });
+        await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = overrides });
 
-        var run = (await OrderAsync<Order.Arm>(Link1)).Attempt;
+        var run = (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
         Assert.Equal(new RunRequest(false, overrides), run.Request);
     }
 
-    private async Task<Roster> RosterAsync(IActorRef partition)
+    private async Task<Roster> GetRosterAsync(IActorRef partition)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of("a")) { WithRoster = true }.AnswerIn, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Of("a")) { WithRoster = true }.Evaluate, asker.Ref));
         return (await asker.ExpectMsgAsync<JobFound>()).Roster;
     }
 }

@@ -13,20 +13,20 @@ public sealed class PartitionSlotsSpec(ITestOutputHelper output) : PartitionTest
     public async Task Ignores_a_slot_granted_before_the_partition_started()
     {
         Settings = Settings with { Limits = new SlotLimits(1, []) };
-        var partition = Sys.ActorOf(PropsOf(1));
-        var first = (SlotsNoted)await Owner.FishForMessageAsync(m => m is SlotsNoted);
-        await UpAsync();
-        Ready(partition);
+        var partition = Sys.ActorOf(PartitionProps(1));
+        var first = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported);
+        await ExpectPartitionUpAsync();
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a"));
         await AdvanceToAsync(partition, Due);
-        var waiting = (SlotsNoted)await Owner.FishForMessageAsync(m => m is SlotsNoted { Jobs.IsEmpty: false });
+        var waiting = (SlotsReported)await Owner.FishForMessageAsync(m => m is SlotsReported { Jobs.IsEmpty: false });
         var attempt = Assert.Single(Assert.Single(waiting.Jobs).Waiting).Attempt;
 
         partition.Tell(new SlotsGranted(first.Began!.Value - 1, 1, [attempt]));
-        await SettledAsync(partition);
-        await NothingCameAsync(Link1);
+        await DrainMailboxAsync(partition);
+        await AssertNoMessageAsync(Link1);
 
         partition.Tell(new SlotsGranted(first.Began.Value, 2, [attempt]));
-        Assert.Equal(attempt.Execution, (await OrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
+        Assert.Equal(attempt.Execution, (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt.Id.Execution);
     }
 }

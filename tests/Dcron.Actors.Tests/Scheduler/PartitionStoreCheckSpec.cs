@@ -9,15 +9,15 @@ public sealed class PartitionStoreCheckSpec(ITestOutputHelper output) : Partitio
     [Fact]
     public async Task A_recovered_partition_decides_nothing_until_the_node_has_checked_the_store()
     {
-        Settings = Settings with { KeepsList = true };
+        Settings = Settings with { UsesMembershipTable = true };
         var partition = await StartAsync();
 
-        var asker = Ask(partition, new JobCommand.Put(Job("a")));
-        await SettledAsync(partition);
+        var asker = SendCommand(partition, new JobCommand.Put(Job("a")));
+        await DrainMailboxAsync(partition);
         Assert.Empty(Events);
-        await NothingCameAsync(asker);
+        await AssertNoMessageAsync(asker);
 
-        partition.Tell(new Belongs(null), TestActor);
+        partition.Tell(new MembershipVerified(null), TestActor);
         await asker.ExpectMsgAsync<JobReply.Accepted>(cancellationToken: TestContext.Current.CancellationToken);
     }
 }

@@ -29,8 +29,8 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected static readonly NodeInfo N2 = Node("n2", 2);
 
     private protected FakeTimeProvider Clock { get; } = new(Noon);
-    private protected Store Journal => Store.Of(Sys);
-    private protected TestProbe Owner => field ??= OwnerThatKnowsNoFollowers();
+    private protected Store Journal => Store.For(Sys);
+    private protected TestProbe Owner => field ??= CreateOwnerProbe();
     private protected TestProbe History => field ??= CreateTestProbe("history");
     private protected TestProbe Watchers => field ??= CreateTestProbe("watchers");
     private protected TestProbe Link1 => field ??= CreateTestProbe("link1");
@@ -39,13 +39,13 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected PartitionOptions Options { get; set; } = new();
 
     /// <summary>The dependent jobs by parent, which the owner probe sends to a partition that starts.</summary>
-    private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     private protected ImmutableArray<object> Entries => Journal.Entries("partition-0");
 
     private protected IEnumerable<JobEvent> Events => Entries.OfType<PartitionEvents>().SelectMany(e => e.Events);
 
-    private protected Props PropsOf(long term)
+    private protected Props PartitionProps(long term)
     {
         var (settings, options, owner, history, watchers, clock) = (Settings, Options, Owner.Ref, History.Ref, Watchers.Ref, Clock);
         return Props.Create(() => new PartitionActor(0, term, settings, options, owner, history, watchers, clock));
@@ -54,21 +54,21 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     /// <summary>Starts a partition and waits until it is up.</summary>
     private protected async Task<IActorRef> StartAsync(long term = 1)
     {
-        var partition = Sys.ActorOf(PropsOf(term));
-        await UpAsync();
+        var partition = Sys.ActorOf(PartitionProps(term));
+        await ExpectPartitionUpAsync();
         return partition;
     }
 
     /// <summary>Starts a partition under a backoff supervisor, as the scheduler does.</summary>
     private protected async Task<IActorRef> StartSupervisedAsync()
     {
-        var partition = Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(PropsOf(1), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
-        await UpAsync();
+        var partition = Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(PartitionProps(1), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
+        await ExpectPartitionUpAsync();
         return partition;
     }
 
     /// <summary>Simulates a failover: stops the partition and starts a new one in the given term.</summary>
-    private protected async Task<IActorRef> TakeOverAsync(IActorRef partition, long term = 2)
+    private protected async Task<IActorRef> FailOverAsync(IActorRef partition, long term = 2)
     {
         await WatchAsync(partition);
         Sys.Stop(partition);
@@ -76,48 +76,48 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         return await StartAsync(term);
     }
 
-    private protected TestProbe Ask(IActorRef partition, JobCommand command)
+    private protected TestProbe SendCommand(IActorRef partition, JobCommand command)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new Asked(command, asker.Ref));
+        partition.Tell(new RoutedCommand(command, asker.Ref));
         return asker;
     }
 
-    private protected async Task<T> ReplyAsync<T>(IActorRef partition, JobCommand command) where T : JobReply =>
-        Assert.IsType<T>(await Ask(partition, command).ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
+    private protected async Task<T> AskAndExpectAsync<T>(IActorRef partition, JobCommand command) where T : JobReply =>
+        Assert.IsType<T>(await SendCommand(partition, command).ReceiveOneAsync(TimeSpan.FromSeconds(60), CancellationToken.None));
 
-    private protected Task PutAsync(IActorRef partition, JobDefinition job) => ReplyAsync<JobReply.Accepted>(partition, new JobCommand.Put(job));
+    private protected Task PutAsync(IActorRef partition, JobDefinition job) => AskAndExpectAsync<JobReply.Accepted>(partition, new JobCommand.Put(job));
 
     private protected async Task<JobView?> FindAsync(IActorRef partition, string job)
     {
         var asker = CreateTestProbe();
-        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).AnswerIn, asker.Ref));
+        partition.Tell(new PartitionQuery(new FindJob(JobId.Of(job)).Evaluate, asker.Ref));
         return (await asker.ExpectMsgAsync<JobFound>()).Job;
     }
 
     /// <summary>Waits until the partition reports that it is up, and skips any earlier messages.</summary>
-    private protected async Task UpAsync() => await Owner.FishForMessageAsync(m => m is PartitionUp);
+    private protected async Task ExpectPartitionUpAsync() => await Owner.FishForMessageAsync(m => m is PartitionUp);
 
-    private protected void Ready(IActorRef partition, params LedgerEntry[] ledger) => partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));
+    private protected void ConnectNode1(IActorRef partition, params LedgerEntry[] ledger) => partition.Tell(new NodeReady(N1, Link1.Ref, [.. ledger], 0, Session, []));
 
-    private protected void Ready2(IActorRef partition) => partition.Tell(new NodeReady(N2, Link2.Ref, [], 0, Session, []));
+    private protected void ConnectNode2(IActorRef partition) => partition.Tell(new NodeReady(N2, Link2.Ref, [], 0, Session, []));
 
-    private protected static void Report(IActorRef partition, params Report[] reports) => partition.Tell(new NodeReports(N1.Incarnation, [.. reports]));
+    private protected static void SendReports(IActorRef partition, params Report[] reports) => partition.Tell(new NodeReports(N1.Incarnation, [.. reports]));
 
     private protected static Report.Finished Finished(AttemptId id, Outcome outcome, DateTimeOffset at) =>
         new(id, new AttemptResult(outcome, outcome == Outcome.Succeeded ? 0 : 1, "", at, at));
 
     /// <summary>Saves a job that is due at 12:01, and returns its attempt once that is armed on n1.</summary>
-    private protected async Task<ArmedAttempt> ArmedAsync(IActorRef partition, JobDefinition job)
+    private protected async Task<ArmedAttempt> PutAndArmAsync(IActorRef partition, JobDefinition job)
     {
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, job);
         await AdvanceToAsync(partition, Due.AddSeconds(-15));
-        return (await OrderAsync<Order.Arm>(Link1)).Attempt;
+        return (await ExpectOrderAsync<Order.Arm>(Link1)).Attempt;
     }
 
     /// <summary>Expects the next message to hold exactly one order.</summary>
-    private protected static async Task<T> OrderAsync<T>(TestProbe link) where T : Order =>
+    private protected static async Task<T> ExpectOrderAsync<T>(TestProbe link) where T : Order =>
         Assert.IsType<T>(Assert.Single((await link.ExpectMsgAsync<SendOrders>()).Orders));
 
     private protected async Task AdvanceToAsync(IActorRef partition, DateTimeOffset to)
@@ -126,20 +126,20 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         if (!Journal.IsHeld) await FindAsync(partition, "no-such-job");
 
         // Let the partition set its timer first. A timer that is set during the jump would be based on the old time.
-        await SettledAsync(partition);
+        await DrainMailboxAsync(partition);
         Clock.Advance(to - Clock.GetUtcNow());
-        await SettledAsync(partition);
+        await DrainMailboxAsync(partition);
     }
 
     /// <summary>Waits until the partition has processed all earlier messages, except those blocked by a write in flight.</summary>
-    private protected static async Task SettledAsync(IActorRef partition)
+    private protected static async Task DrainMailboxAsync(IActorRef partition)
     {
         // The second round trip flushes the actor's messages to itself, and the third flushes their follow-ups.
         for (var i = 0; i < 3; i++) await partition.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
     }
 
     /// <summary>Asserts that the probe has no unread messages.</summary>
-    private protected static async Task NothingCameAsync(TestProbe probe)
+    private protected static async Task AssertNoMessageAsync(TestProbe probe)
     {
         var fence = new object();
         probe.Ref.Tell(fence);
@@ -153,16 +153,16 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         Work = new ShellWork { Command = "true" },
     };
 
-    private protected static AttemptId AttemptOf(string job, string node = "n1", int number = 1) => new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
+    private protected static AttemptId AttemptIdFor(string job, string node = "n1", int number = 1) => new(ExecutionId.Scheduled(JobId.Of(job), Due), node, number);
 
     // A partition does nothing until it knows the dependent jobs, so the probe sends them automatically.
-    private TestProbe OwnerThatKnowsNoFollowers()
+    private TestProbe CreateOwnerProbe()
     {
         var owner = CreateTestProbe("owner");
         owner.IgnoreMessages<PartitionDown>();
         owner.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
         {
-            if (message is PartitionUp) sender.Tell(new DependentsKnown(Followers), owner.Ref);
+            if (message is PartitionUp) sender.Tell(new DependentsKnown(Dependents), owner.Ref);
             return AutoPilot.KeepRunning;
         }));
         return owner;

@@ -25,9 +25,9 @@ public sealed class QuarantineSpec
     public QuarantineSpec()
     {
         partition.Recover(new PartitionEvents([
-            new JobEvent.Put(Poisoned, Noon, Job(Poisoned) with { Schedule = new Poison() }, 1),
+            new JobEvent.Put(Poisoned, Noon, Job(Poisoned) with { Schedule = new ThrowingSchedule() }, 1),
             new JobEvent.Put(Good, Noon, Job(Good), 1)]));
-        partition.TakeOver(Noon);
+        partition.BeginTerm(Noon);
     }
 
     [Fact]
@@ -35,14 +35,14 @@ public sealed class QuarantineSpec
     {
         Assert.NotNull(partition.Queue.Next);
         Assert.Equal(1, partition.Quarantine.Count);
-        Assert.Null(JobViews.Of(partition.Jobs.Find(Good)!, partition, Noon).Fault);
+        Assert.Null(JobViews.ForJob(partition.Jobs.Find(Good)!, partition, Noon).Fault);
         Assert.Equal([Good], partition.Queue.TakeDue(Noon.AddHours(1)));
     }
 
     [Fact]
     public void A_quarantined_job_shows_the_reason_and_no_due_times()
     {
-        var view = JobViews.Of(partition.Jobs.Find(Poisoned)!, partition, Noon);
+        var view = JobViews.ForJob(partition.Jobs.Find(Poisoned)!, partition, Noon);
 
         Assert.Contains("poison", view.Fault);
         Assert.Contains("until it is changed", view.Fault);
@@ -52,7 +52,7 @@ public sealed class QuarantineSpec
     [Fact]
     public void A_valid_definition_ends_the_quarantine_and_skips_the_missed_due_times()
     {
-        var events = Ask(new JobCommand.Put(Job(Poisoned)), Noon.AddMinutes(5));
+        var events = RunCommand(new JobCommand.Put(Job(Poisoned)), Noon.AddMinutes(5));
 
         Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(Assert.Single(replies)).Change);
         Assert.Null(partition.Quarantine.FaultOf(Poisoned));
@@ -65,7 +65,7 @@ public sealed class QuarantineSpec
     [Fact]
     public void Deleting_the_job_ends_the_quarantine()
     {
-        Ask(new JobCommand.Delete(Poisoned), Noon.AddMinutes(5));
+        RunCommand(new JobCommand.Delete(Poisoned), Noon.AddMinutes(5));
 
         Assert.IsType<JobReply.Accepted>(Assert.Single(replies));
         Assert.Null(partition.Quarantine.FaultOf(Poisoned));
@@ -76,23 +76,23 @@ public sealed class QuarantineSpec
     {
         partition.Jobs.Set(Good, partition.Jobs.Find(Good)! with { Definition = Job(Good) with { Target = null! } });
         var round = new PartitionRound(partition, Noon.AddHours(1));
-        partition.Nodes.Ready(new Core.Nodes.NodeInfo("n1", new Core.Nodes.Incarnation(1), System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty), Akka.Actor.ActorRefs.Nobody, 1, []);
+        partition.Nodes.MarkReady(new Core.Nodes.NodeInfo("n1", new Core.Nodes.Incarnation(1), System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty), Akka.Actor.ActorRefs.Nobody, 1, []);
 
-        round.TakeDue([Good]);
+        round.PlanDueJobs([Good]);
 
         Assert.Empty(round.Events);
         Assert.NotNull(partition.Quarantine.FaultOf(Good));
     }
 
-    private IReadOnlyList<JobEvent> Ask(JobCommand command, DateTimeOffset at)
+    private IReadOnlyList<JobEvent> RunCommand(JobCommand command, DateTimeOffset at)
     {
         var round = new PartitionRound(partition, at);
-        round.Take(new Asked(command, new Mailbox("client", replies.Add)));
-        round.Conclude(new Mailbox("partition", _ => { }));
+        round.Handle(new RoutedCommand(command, new CallbackActorRef("client", replies.Add)));
+        round.Complete(new CallbackActorRef("partition", _ => { }));
         return round.Events;
     }
 
-    private sealed class Poison() : Schedule("* * * * *", "Poison/Land")
+    private sealed class ThrowingSchedule() : Schedule("* * * * *", "Poison/Land")
     {
         public override DateTimeOffset? Next(DateTimeOffset after) => throw new OverflowException("poison");
     }

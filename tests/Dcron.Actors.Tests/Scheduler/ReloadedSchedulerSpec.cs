@@ -12,9 +12,9 @@ using Dcron.Runners.Attempts;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Reloaded limits and tags, with the real scheduler, link and executor.</summary>
-public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
-    private ReloadedSettings Reloaded => ReloadedSettings.Of(Sys);
+    private ReloadedSettings Reloaded => ReloadedSettings.For(Sys);
 
     [Fact]
     public async Task Raises_lowers_and_removes_a_limit_while_still_counting_running_attempts()
@@ -26,15 +26,15 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
 
         Reloaded.Limits.Set(new SlotLimits(3, []));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 3, 3, 2));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 3), "three run");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 3), "three run");
         Reloaded.Limits.Set(new SlotLimits(2, []));
-        (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
+        (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
         await UntilLimitAsync(scheduler, new LimitView("cluster", 2, 2, 2));
-        Assert.Equal(3, Runner.Count);
+        Assert.Equal(3, Runner.StartedCount);
         Reloaded.Limits.Set(SlotLimits.None);
 
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 5), "the rest run");
-        Assert.Equal(1, (await ShowAsync(scheduler)).Term);
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 5), "the rest run");
+        Assert.Equal(1, (await GetSchedulerStatusAsync(scheduler)).Term);
     }
 
     [Fact]
@@ -43,18 +43,18 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
         Settings = Settings with { ArmAhead = TimeSpan.FromSeconds(15) };
         var scheduler = await StartAsync();
         await PutAsync(scheduler, Job("frequent", "* * * * * *"));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "it runs");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "it runs");
 
         // The clock stands still until the armed attempts are revoked. Otherwise they could become due first.
         Reloaded.Limits.Set(new SlotLimits(1, []));
         var started = Assert.Single(await Until.SeenAsync(
-            "only what runs takes a slot", () => LimitsAsync(scheduler), limits => limits is [var limit] && limit.Taken == Runner.Count)).Taken;
-        await UntilAsync(scheduler, async () => await LimitsAsync(scheduler) is [{ Waiting: > 0 }], "it waits");
+            "only what runs takes a slot", () => GetLimitsAsync(scheduler), limits => limits is [var limit] && limit.Taken == Runner.StartedCount)).Taken;
+        await AdvanceUntilAsync(scheduler, async () => await GetLimitsAsync(scheduler) is [{ Waiting: > 0 }], "it waits");
         await StopAsync(scheduler);
         scheduler = StartScheduler();
-        await PassAsync(scheduler, TimeSpan.FromSeconds(5));
+        await AdvanceAsync(scheduler, TimeSpan.FromSeconds(5));
 
-        Assert.Equal((started, 1), (Runner.Count, Assert.Single(await LimitsAsync(scheduler)).Max));
+        Assert.Equal((started, 1), (Runner.StartedCount, Assert.Single(await GetLimitsAsync(scheduler)).Max));
     }
 
     [Fact]
@@ -63,16 +63,16 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
         var scheduler = await StartAsync();
         var job = Job("a", "* * * * * *");
         await PutAsync(scheduler, job with { Target = job.Target with { Tags = NodeRoles.TagsOf(["tag:dc=us"]) } });
-        await PassAsync(scheduler, TimeSpan.FromSeconds(2));
-        Assert.Equal(0, Runner.Count);
+        await AdvanceAsync(scheduler, TimeSpan.FromSeconds(2));
+        Assert.Equal(0, Runner.StartedCount);
 
         Reloaded.Profile.Set(new NodeProfile(1, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf([])));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "the node has the tag");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > 0), "the node has the tag");
         await StopAsync(scheduler);
         scheduler = StartScheduler();
 
-        var beyondArmed = Runner.Count + 6;
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > beyondArmed), "the next scheduler plans there");
+        var beyondArmed = Runner.StartedCount + 6;
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount > beyondArmed), "the next scheduler plans there");
     }
 
     private async Task<IActorRef> StartAsync()
@@ -84,9 +84,9 @@ public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     private Task UntilLimitAsync(IActorRef scheduler, LimitView limit) =>
-        UntilAsync(scheduler, async () => await LimitsAsync(scheduler) is [var shown] && shown == limit, limit.ToString());
+        AdvanceUntilAsync(scheduler, async () => await GetLimitsAsync(scheduler) is [var shown] && shown == limit, limit.ToString());
 
-    private static async Task<LimitView[]> LimitsAsync(IActorRef scheduler) => [.. (await scheduler.Ask<QueueShown>(new AskQueue(1), Until.Patience)).Limits];
+    private static async Task<LimitView[]> GetLimitsAsync(IActorRef scheduler) => [.. (await scheduler.Ask<QueueShown>(new AskQueue(1), Until.Patience)).Limits];
 
     private static JobDefinition Job(string name, string schedule) => new()
     {

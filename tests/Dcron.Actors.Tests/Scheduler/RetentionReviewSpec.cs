@@ -18,10 +18,10 @@ public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTes
     public async Task Sends_a_lowered_retention_limit_of_an_idle_job_to_the_history()
     {
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
-        var run = (await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, "m1"))).Execution;
-        Report(partition, new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon)));
+        var run = (await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, "m1"))).Execution;
+        SendReports(partition, new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon)));
         var history = CreateTestProbe();
         IActorRef[] partitions = [partition];
         var review = Sys.ActorOf(Props.Create(() => new RetentionReview(partitions, history.Ref, Clock)));

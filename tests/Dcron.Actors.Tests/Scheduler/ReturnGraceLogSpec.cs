@@ -3,17 +3,17 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Tests.Simulation;
 using Dcron.Core.Primitives;
-using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
+using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Log and history entries about the wait for a node that has attempts in two partitions.</summary>
 public sealed class ReturnGraceLogSpec
 {
-    private const string Waiting = "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";
+    private const string WaitingMessage = "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";
 
-    private readonly KeptLog log = new();
-    private readonly ReturnGraceStory[] partitions;
+    private readonly RecordingLog log = new();
+    private readonly ReturnGraceScenario[] partitions;
 
     public ReturnGraceLogSpec()
     {
@@ -21,8 +21,8 @@ public sealed class ReturnGraceLogSpec
         partitions = [new(log: log, options: options), new(log: log, options: options)];
         foreach (var story in partitions)
         {
-            story.Start();
-            story.Gone(A);
+            story.ReportStarted();
+            story.RemoveProcess(A);
         }
     }
 
@@ -31,9 +31,9 @@ public sealed class ReturnGraceLogSpec
     [Fact]
     public void Logs_the_wait_and_its_expiry_once_and_keeps_the_start_time()
     {
-        foreach (var story in partitions) story.Until(60);
+        foreach (var story in partitions) story.AdvanceTo(60);
 
-        Assert.Equal([Waiting, "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost."], Lines);
+        Assert.Equal([WaitingMessage, "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost."], Lines);
         var result = Assert.Single(partitions[0].Partition.Outbox.Unacknowledged.Attempts).Result;
         Assert.Equal((Outcome.Lost, Due), (result.Outcome, result.StartedAt));
     }
@@ -41,9 +41,9 @@ public sealed class ReturnGraceLogSpec
     [Fact]
     public void Logs_once_that_an_operator_ended_the_wait()
     {
-        foreach (var story in partitions) story.Tell(new DownNodes(["n1"], "dead"));
+        foreach (var story in partitions) story.RunRound(new DownNodes(["n1"], "dead"));
 
-        Assert.Equal([Waiting, "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost."], Lines);
+        Assert.Equal([WaitingMessage, "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost."], Lines);
     }
 
     [Fact]
@@ -51,10 +51,10 @@ public sealed class ReturnGraceLogSpec
     {
         foreach (var story in partitions)
         {
-            story.Ready(B, 60, [A], Adopted);
-            story.Until(120);
+            story.ConnectProcess(B, 60, [A], Adopted);
+            story.AdvanceTo(120);
         }
 
-        Assert.Equal([Waiting], Lines);
+        Assert.Equal([WaitingMessage], Lines);
     }
 }

@@ -6,7 +6,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
+using static Dcron.Actors.Tests.Scheduler.ReturnGraceScenario;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -25,11 +25,11 @@ public sealed class ReturnGraceSpec
     [InlineData("rerun", 0, 0)]
     public void An_attempt_is_lost_only_when_the_wait_for_its_node_is_over(string state, int grace, int lostAt)
     {
-        var story = new ReturnGraceStory(grace, change: job => job with { OnLost = state == "rerun" ? OnLost.Rerun : OnLost.Mark });
-        if (state == "started") story.Start();
-        if (state == "revoking") story.Ask(new JobCommand.Pause(Job, ""));
+        var story = new ReturnGraceScenario(grace, change: job => job with { OnLost = state == "rerun" ? OnLost.Rerun : OnLost.Mark });
+        if (state == "started") story.ReportStarted();
+        if (state == "revoking") story.SendCommand(new JobCommand.Pause(Job, ""));
 
-        story.Gone(A);
+        story.RemoveProcess(A);
 
         AssertLostAt(story, lostAt);
         Assert.Equal(state == "rerun" ? [Due.AddSeconds(lostAt)] : [], story.Events.OfType<JobEvent.AttemptPlanned>().Select(e => e.At));
@@ -38,9 +38,9 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void An_attempt_that_is_not_yet_due_moves_immediately()
     {
-        var story = new ReturnGraceStory(schedule: "0,9 0 12 * * *");
+        var story = new ReturnGraceScenario(schedule: "0,9 0 12 * * *");
 
-        story.Gone(A);
+        story.RemoveProcess(A);
 
         Assert.Equal([Idle], story.Events.OfType<JobEvent.AttemptMoved>().Select(e => e.To!.On));
         Assert.Null(story.Outcome);
@@ -51,8 +51,8 @@ public sealed class ReturnGraceSpec
     [InlineData(true)]
     public void A_scheduler_that_never_saw_the_process_waits_for_it(bool fromSnapshot)
     {
-        var story = Crashed();
-        story.Until(20);
+        var story = CrashDuringAttempt();
+        story.AdvanceTo(20);
 
         story.FailOver(fromSnapshot);
 
@@ -64,15 +64,15 @@ public sealed class ReturnGraceSpec
     [InlineData(true)]
     public void An_adopting_successor_ends_the_wait_and_reports_the_real_outcome(bool failsOver)
     {
-        var story = Crashed();
+        var story = CrashDuringAttempt();
         if (failsOver) story.FailOver(fromSnapshot: false, B);
-        story.Until(59);
+        story.AdvanceTo(59);
 
-        story.Ready(B, 60, [A], Adopted);
-        story.Until(300);
+        story.ConnectProcess(B, 60, [A], Adopted);
+        story.AdvanceTo(300);
 
         Assert.Equal((AttemptState.Running, null), (story.View.State, story.View.AwaitedUntil));
-        story.Finish(B, Outcome.Failed);
+        story.ReportFinished(B, Outcome.Failed);
         Assert.Equal(Outcome.Failed, story.Outcome);
         Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
     }
@@ -87,13 +87,13 @@ public sealed class ReturnGraceSpec
     [InlineData(90, "snapshot", 190)]
     public void The_grace_starts_again_when_the_successor_is_gone(int successorsGrace, string recoversFrom, int lostAt)
     {
-        var story = Crashed();
-        story.Ready(B, successorsGrace, [A], Adopted);
+        var story = CrashDuringAttempt();
+        story.ConnectProcess(B, successorsGrace, [A], Adopted);
         // The new scheduler knows that B is a member, but never receives its ledger.
         if (recoversFrom != "") story.FailOver(recoversFrom == "snapshot", B);
-        story.Until(100);
+        story.AdvanceTo(100);
 
-        story.Gone(B);
+        story.RemoveProcess(B);
 
         AssertLostAt(story, lostAt);
     }
@@ -101,13 +101,13 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void A_kill_goes_to_the_latest_successor_even_if_ledgers_arrive_out_of_order()
     {
-        var story = Crashed();
-        story.Ready(C, 60, [A, B], Adopted);
-        story.Ready(B, 60, [A], Adopted);
-        story.Gone(B);
-        story.Until(200);
+        var story = CrashDuringAttempt();
+        story.ConnectProcess(C, 60, [A, B], Adopted);
+        story.ConnectProcess(B, 60, [A], Adopted);
+        story.RemoveProcess(B);
+        story.AdvanceTo(200);
 
-        story.Ask(new JobCommand.Kill(Attempt.Execution, "enough"));
+        story.SendCommand(new JobCommand.Kill(Attempt.Execution, "enough"));
 
         Assert.Equal((C, new Order.Kill(Attempt, "enough")), story.Orders[^1]);
     }
@@ -116,16 +116,16 @@ public sealed class ReturnGraceSpec
     [InlineData("kill", true)]
     [InlineData("replace", true)]
     [InlineData("delete", false)]
-    public void Commands_issued_while_the_node_is_away_apply_on_return_without_a_retry(string what, bool isKilled)
+    public void Commands_issued_while_the_node_is_away_apply_on_return_without_a_retry(string command, bool isKilled)
     {
-        var story = Crashed(what == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *", OverlapPolicy.Replace);
-        if (what == "kill") story.Ask(new JobCommand.Kill(Attempt.Execution, "enough"));
-        if (what == "delete") story.Ask(new JobCommand.Delete(Job));
-        story.Until(30);
+        var story = CrashDuringAttempt(command == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *", OverlapPolicy.Replace);
+        if (command == "kill") story.SendCommand(new JobCommand.Kill(Attempt.Execution, "enough"));
+        if (command == "delete") story.SendCommand(new JobCommand.Delete(Job));
+        story.AdvanceTo(30);
         Assert.Null(story.Outcome);
 
-        story.Ready(B, 60, [A], Adopted);
-        story.Finish(B, Outcome.Failed);
+        story.ConnectProcess(B, 60, [A], Adopted);
+        story.ReportFinished(B, Outcome.Failed);
 
         Assert.Equal(isKilled, story.Orders.Exists(sent => sent.To == B && sent.Order is Order.Kill));
         Assert.Equal(Outcome.Failed, story.Outcome);
@@ -139,12 +139,12 @@ public sealed class ReturnGraceSpec
     [InlineData(OverlapPolicy.Replace, false, true)]
     public void A_due_time_while_the_node_is_away_follows_the_overlap_policy(OverlapPolicy policy, bool duringGap, bool inTheEnd)
     {
-        var story = Crashed("0,20 0 12 * * *", policy);
+        var story = CrashDuringAttempt("0,20 0 12 * * *", policy);
 
-        story.Until(30);
+        story.AdvanceTo(30);
         Assert.Equal(duringGap, IsArmed());
-        story.Ready(B, 60, [A], Adopted);
-        story.Finish(B, Outcome.Succeeded);
+        story.ConnectProcess(B, 60, [A], Adopted);
+        story.ReportFinished(B, Outcome.Succeeded);
 
         Assert.Equal(inTheEnd, IsArmed());
 
@@ -158,10 +158,10 @@ public sealed class ReturnGraceSpec
     [InlineData(60, true, false, false)]
     public void Cuts_off_an_adopted_command_that_is_closed_or_reported_by_a_non_successor(int returnsAt, bool answers, bool adopted, bool isCutOff)
     {
-        var story = Crashed();
-        story.Until(returnsAt);
+        var story = CrashDuringAttempt();
+        story.AdvanceTo(returnsAt);
 
-        story.Ready(B, 60, answers ? [A] : [], Adopted with { Adopted = adopted });
+        story.ConnectProcess(B, 60, answers ? [A] : [], Adopted with { Adopted = adopted });
 
         Assert.Equal(isCutOff, story.Orders.Contains((B, new Order.CutOff(Attempt))));
     }
@@ -170,9 +170,9 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void A_node_that_returns_without_its_start_ledger_does_not_end_the_wait()
     {
-        var story = Crashed();
+        var story = CrashDuringAttempt();
 
-        story.Ready(B, 60);
+        story.ConnectProcess(B, 60);
 
         AssertLostAt(story, 60);
     }
@@ -185,15 +185,15 @@ public sealed class ReturnGraceSpec
     [InlineData("reachable", "n1", 70)]
     public void Downing_a_node_ends_the_wait(string state, string downed, int lostAt)
     {
-        var story = new ReturnGraceStory();
-        story.Start();
-        if (state == "removed") story.Gone(A);
-        else if (state != "reachable") story.Tell(new NodeUnavailable(A));
-        story.Until(10);
+        var story = new ReturnGraceScenario();
+        story.ReportStarted();
+        if (state == "removed") story.RemoveProcess(A);
+        else if (state != "reachable") story.RunRound(new NodeUnavailable(A));
+        story.AdvanceTo(10);
 
-        story.Tell(new DownNodes([downed], ""));
+        story.RunRound(new DownNodes([downed], ""));
         if (state.EndsWith("failover", StringComparison.Ordinal)) story.FailOver(fromSnapshot: false);
-        else if (state != "removed") story.Gone(A);
+        else if (state != "removed") story.RemoveProcess(A);
 
         AssertLostAt(story, lostAt);
     }
@@ -201,11 +201,11 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void Downing_a_successor_that_never_reported_to_this_scheduler_ends_the_wait()
     {
-        var story = Crashed();
-        story.Ready(B, 60, [A], Adopted);
+        var story = CrashDuringAttempt();
+        story.ConnectProcess(B, 60, [A], Adopted);
         story.FailOver(fromSnapshot: false, B);
 
-        story.Tell(new DownNodes(["n1"], ""));
+        story.RunRound(new DownNodes(["n1"], ""));
 
         Assert.Equal(Outcome.Lost, story.Outcome);
     }
@@ -215,14 +215,14 @@ public sealed class ReturnGraceSpec
     [InlineData(true, AttemptState.Armed)]
     public void An_awaited_attempt_shows_its_deadline_and_is_not_stalled_late_or_overlong(bool failsOver, AttemptState state)
     {
-        var story = new ReturnGraceStory(grace: 3600);
-        story.Start();
-        story.Gone(A);
+        var story = new ReturnGraceScenario(grace: 3600);
+        story.ReportStarted();
+        story.RemoveProcess(A);
         if (failsOver) story.FailOver(fromSnapshot: false);
-        story.Until(1800);
+        story.AdvanceTo(1800);
 
         var view = story.View;
-        var times = RunTimes.Of(new ExecutionView(Attempt.Execution, Trigger.Schedule, 1, [view]), story.Definition, story.Now);
+        var times = RunTimes.FromExecution(new ExecutionView(Attempt.Execution, Trigger.Schedule, 1, [view]), story.Definition, story.Now);
 
         Assert.Equal((state, Due.AddHours(1)), (view.State, view.AwaitedUntil));
         Assert.Equal("node n1 is away; the attempt is awaited until 2026-11-24T13:00:00Z", view.Reason);
@@ -235,11 +235,11 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void A_snapshot_omits_the_grace_of_a_removed_process_without_open_attempts()
     {
-        var story = Crashed();
-        story.Ready(B, 60, [A], Adopted);
+        var story = CrashDuringAttempt();
+        story.ConnectProcess(B, 60, [A], Adopted);
         Assert.Equal([A, B], Kept());
 
-        story.Finish(B, Outcome.Succeeded);
+        story.ReportFinished(B, Outcome.Succeeded);
 
         Assert.Equal([B], Kept());
 
@@ -249,32 +249,32 @@ public sealed class ReturnGraceSpec
     [Fact]
     public void A_reboot_job_that_skips_overlap_runs_once_its_earlier_run_is_lost()
     {
-        var story = new ReturnGraceStory(schedule: "@reboot", change: job => job with { Overlap = OverlapPolicy.Skip });
-        story.Tell(new ClusterStarted());
-        story.Until(100);
+        var story = new ReturnGraceScenario(schedule: "@reboot", change: job => job with { Overlap = OverlapPolicy.Skip });
+        story.RunRound(new ClusterStarted());
+        story.AdvanceTo(100);
         story.FailOver(fromSnapshot: false);
         var before = Assert.Single(Assert.Single(story.Partition.Jobs.Find(Job)!.Open).Attempts);
-        story.Gone(Idle);
-        story.Ready(B, 60);
+        story.RemoveProcess(Idle);
+        story.ConnectProcess(B, 60);
 
-        story.Tell(new ClusterStarted());
-        story.Until(170);
+        story.RunRound(new ClusterStarted());
+        story.AdvanceTo(170);
 
         Assert.Equal([(before.Id, Outcome.Lost)], story.Events.OfType<JobEvent.AttemptFinished>().Select(e => (e.Attempt, e.Result.Outcome)));
         Assert.Contains(story.Orders, sent => sent.To == B && sent.Order is Order.Arm);
     }
 
-    private static ReturnGraceStory Crashed(string schedule = "0 0 12 * * *", OverlapPolicy overlap = OverlapPolicy.Allow)
+    private static ReturnGraceScenario CrashDuringAttempt(string schedule = "0 0 12 * * *", OverlapPolicy overlap = OverlapPolicy.Allow)
     {
-        var story = new ReturnGraceStory(60, schedule, job => job with { Overlap = overlap, Retry = RetryPolicy.None with { Attempts = 3 } });
-        story.Start();
-        story.Gone(A);
+        var story = new ReturnGraceScenario(60, schedule, job => job with { Overlap = overlap, Retry = RetryPolicy.None with { Attempts = 3 } });
+        story.ReportStarted();
+        story.RemoveProcess(A);
         return story;
     }
 
-    private static void AssertLostAt(ReturnGraceStory story, int second)
+    private static void AssertLostAt(ReturnGraceScenario story, int second)
     {
-        story.Until(second);
+        story.AdvanceTo(second);
 
         var finished = Assert.Single(story.Events.OfType<JobEvent.AttemptFinished>(), e => e.Attempt == Attempt);
         Assert.Equal((Outcome.Lost, Due.AddSeconds(second)), (finished.Result.Outcome, finished.At));

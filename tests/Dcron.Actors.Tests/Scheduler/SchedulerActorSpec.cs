@@ -16,7 +16,7 @@ using Dcron.Runners.Tests;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>End-to-end tests of the scheduler and its children, from a job's definition to its outcome.</summary>
-public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class SchedulerActorSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     [Fact]
     public async Task Runs_a_due_job_and_records_its_outcome()
@@ -24,12 +24,12 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
 
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
-        var run = await Runner.StartedAsync();
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
+        var run = await Runner.WaitForStartAsync();
         Assert.Equal(run.Run.Attempt.Id.Execution, Assert.Single((await FindAsync(scheduler, "a"))!.Open).Id);
-        run.End(RunEnd.Failed("exit code 3", 3));
+        run.Complete(RunEnd.Failed("exit code 3", 3));
 
-        await UntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
+        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
         var last = (await FindAsync(scheduler, "a"))!.Last[0];
         Assert.Equal((run.Run.Attempt.Id.Execution, Outcome.Failed), (last.Execution, last.Outcome));
     }
@@ -40,11 +40,11 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         var scheduler = await StartAllAsync();
         for (var i = 0; i < 20; i++) await PutAsync(scheduler, Job($"a{i}", "@every 1s", new NoopWork()));
 
-        await UntilAsync(scheduler, () => Task.FromResult(Enumerable.Range(0, 20).All(i => Ended($"a{i}").Count >= 8)), "every job has run eight times");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Enumerable.Range(0, 20).All(i => EndedExecutions($"a{i}").Count >= 8)), "every job has run eight times");
 
         for (var i = 0; i < 20; i++)
         {
-            var ended = Ended($"a{i}");
+            var ended = EndedExecutions($"a{i}");
             Assert.Equal(ended.Distinct().Count(), ended.Count);
             Assert.All(ended.Zip(ended.Skip(1)), pair => Assert.Equal(TimeSpan.FromSeconds(1), pair.Second.Due - pair.First.Due));
         }
@@ -54,13 +54,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     public async Task Increments_the_term_on_each_start()
     {
         var scheduler = await StartAllAsync();
-        Assert.Equal(1, (await ShowAsync(scheduler)).Term);
+        Assert.Equal(1, (await GetSchedulerStatusAsync(scheduler)).Term);
 
         for (var term = 2; term <= 4; term++)
         {
             await StopAsync(scheduler);
             scheduler = StartScheduler();
-            Assert.Equal(term, (await ShowAsync(scheduler)).Term);
+            Assert.Equal(term, (await GetSchedulerStatusAsync(scheduler)).Term);
         }
     }
 
@@ -74,7 +74,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
 
         scheduler = StartScheduler();
 
-        Assert.Equal(3, (await ShowAsync(scheduler)).Partitions);
+        Assert.Equal(3, (await GetSchedulerStatusAsync(scheduler)).Partitions);
         Assert.NotNull(await FindAsync(scheduler, "a"));
     }
 
@@ -83,16 +83,16 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     {
         var scheduler = await StartAllAsync();
         await PutAsync(scheduler, Job("a", "@every 10s"));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
-        var run = await Runner.StartedAsync();
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
+        var run = await Runner.WaitForStartAsync();
         await StopAsync(scheduler);
 
         scheduler = StartScheduler();
-        await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }, ..], "it knows that the job runs");
-        run.End(RunEnd.Succeeded(0));
-        await UntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
+        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }, ..], "it knows that the job runs");
+        run.Complete(RunEnd.Succeeded(0));
+        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "a"))!.Last.IsEmpty, "its outcome is known");
 
-        Assert.Single(Ended("a"), run.Run.Attempt.Id.Execution);
+        Assert.Single(EndedExecutions("a"), run.Run.Attempt.Id.Execution);
     }
 
     [Fact]
@@ -109,13 +109,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await StartDirectoryAsync();
         StartExecutor();
         scheduler = StartScheduler();
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
-        (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
+        (await Runner.WaitForStartAsync()).Complete(RunEnd.Succeeded(0));
         await StopAsync(scheduler);
         scheduler = StartScheduler();
-        await PassAsync(scheduler, TimeSpan.FromSeconds(10));
+        await AdvanceAsync(scheduler, TimeSpan.FromSeconds(10));
 
-        Assert.Equal(1, Runner.Count);
+        Assert.Equal(1, Runner.StartedCount);
     }
 
     [Fact]
@@ -123,14 +123,14 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     {
         await JoinAsync();
         await StartDirectoryAsync();
-        PlayExecutor();
+        StartFakeExecutor();
         Journal.Hold("partition-");
         var scheduler = StartScheduler();
-        await Journal.HeldAsync();
+        await Journal.WaitForHeldWriteAsync();
         var created = scheduler.Ask<JobReply>(new JobCommand.Put(Job("boot", "@reboot")));
         var hello = await ExpectMsgAsync<Hello>();
         LastSender.Tell(new LedgerReport(hello.Term, hello.To, 0, [], hello.Session), TestActor);
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         await created;
 
         // The link requests the ledger again for each partition that starts. By then the executor knows the term.
@@ -141,7 +141,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
             await LastSender.Ask<ActorIdentity>(new Identify(null));
         }
 
-        await ShowAsync(scheduler);
+        await GetSchedulerStatusAsync(scheduler);
         Clock.Advance(TimeSpan.FromSeconds(3));
 
         var batch = await ExpectMsgAsync<OrderBatch>();
@@ -166,9 +166,9 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await RunAsync(scheduler, "a");
 
         RemoveNode(scheduler);
-        await PassAsync(scheduler, Settings.Warrant - TimeSpan.FromMilliseconds(200));
+        await AdvanceAsync(scheduler, Settings.Lease - TimeSpan.FromMilliseconds(200));
         Assert.Single((await FindAsync(scheduler, "a"))!.Open);
-        await PassAsync(scheduler, TimeSpan.FromMilliseconds(500));
+        await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(500));
 
         Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
     }
@@ -180,10 +180,10 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await RunAsync(scheduler, "a");
 
         Sys.EventStream.Publish(new NodeDied(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), Clock.GetUtcNow()));
-        await PassAsync(scheduler, TimeSpan.FromMilliseconds(100));
+        await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(100));
         Assert.Single((await FindAsync(scheduler, "a"))!.Open);
         RemoveNode(scheduler);
-        await PassAsync(scheduler, TimeSpan.FromMilliseconds(200));
+        await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
         Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
     }
@@ -200,11 +200,11 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
 
         scheduler = StartScheduler();
         await detector.ExpectMsgAsync<AskDead>(cancellationToken: TestContext.Current.CancellationToken);
-        await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
+        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
         // Reply only at this point: the test's executor is alive, and an earlier reply would race with its ledger.
         detector.Reply(new NodeDied(dead, null));
         RemoveNode(scheduler);
-        await PassAsync(scheduler, TimeSpan.FromMilliseconds(200));
+        await AdvanceAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
         Assert.Equal(Outcome.Lost, (await FindAsync(scheduler, "a"))!.Last.Single(l => l.Execution.Suffix == "m1").Outcome);
     }
@@ -222,16 +222,16 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Patience);
         await RunAsync(scheduler, "running");
         await PutAsync(scheduler, Job("armed", $"@at {Instants.Text(Clock.GetUtcNow().AddSeconds(2))}"));
-        await UntilAsync(scheduler, async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty, "the attempt is armed");
+        await AdvanceUntilAsync(scheduler, async () => !(await FindAsync(scheduler, "armed"))!.Open.IsEmpty, "the attempt is armed");
 
         Journal.Hold($"partition-{JobId.Of("armed").PartitionOf(Settings.Partitions)}");
         executor.Tell(StopWork.Instance, ActorRefs.NoSender);
-        await Journal.HeldAsync();
+        await Journal.WaitForHeldWriteAsync();
         Clock.Advance(TimeSpan.FromSeconds(3));
         var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
         if (reportsStop) await Draining.ReportStopAsync(Sys, self, await executor.Ask<DateTimeOffset>(AskStopTime.Instance, Patience));
         await StopAsync(executor);
-        Journal.LetGo();
+        Journal.ReleaseWrites();
         await FindAsync(scheduler, "armed");
         if (failover)
         {
@@ -242,13 +242,13 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
 
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         RemoveNode(scheduler);
-        await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }], "what had started is lost");
+        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, "running"))!.Last is [{ Outcome: Outcome.Lost }], "what had started is lost");
 
         var armed = (await FindAsync(scheduler, "armed"))!;
         Assert.Equal(reportsStop ? [] : [Outcome.Lost], armed.Last.Select(last => last.Outcome));
         Assert.Equal(reportsStop ? 1 : 0, armed.Open.Length);
         Assert.Equal(reportsStop, Events().Any(e => e is JobEvent.AttemptMoved { Job.Value: "armed" }));
-        Assert.Equal(1, Runner.Count);
+        Assert.Equal(1, Runner.StartedCount);
     }
 
     [Fact]
@@ -277,15 +277,15 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await StartDirectoryAsync();
         StartExecutor();
         var scheduler = StartScheduler();
-        await UntilItHasTheNodeAsync(scheduler);
+        await WaitForExecutorAsync(scheduler);
         return scheduler;
     }
 
     // Members join in real time. Without this wait, all earlier due times would be planned at once when the node joins.
-    private async Task UntilItHasTheNodeAsync(IActorRef scheduler)
+    private async Task WaitForExecutorAsync(IActorRef scheduler)
     {
         await PutAsync(scheduler, Job("first", "@manually", new NoopWork()));
-        await UntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("first"), "m1")) is JobReply.RunAccepted, "a run is accepted");
+        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("first"), "m1")) is JobReply.RunAccepted, "a run is accepted");
         await scheduler.Ask<JobReply>(new JobCommand.Delete(JobId.Of("first")));
     }
 
@@ -293,8 +293,8 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     {
         await PutAsync(scheduler, Job(job, "@every 1h"));
         Assert.IsType<JobReply.RunAccepted>(await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of(job), "m1")));
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
-        await UntilAsync(scheduler, async () => (await FindAsync(scheduler, job))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
+        await AdvanceUntilAsync(scheduler, async () => (await FindAsync(scheduler, job))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
     }
 
     private void RemoveNode(IActorRef scheduler) =>
@@ -303,7 +303,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     private IEnumerable<JobEvent> Events() =>
         Enumerable.Range(0, 3).SelectMany(p => Journal.Entries($"partition-{p}")).OfType<PartitionEvents>().SelectMany(e => e.Events);
 
-    private List<ExecutionId> Ended(string job) => [.. Events().OfType<JobEvent.ExecutionEnded>().Where(e => e.Job.Value == job).Select(e => e.Execution)];
+    private List<ExecutionId> EndedExecutions(string job) => [.. Events().OfType<JobEvent.ExecutionEnded>().Where(e => e.Job.Value == job).Select(e => e.Execution)];
 
     private static JobDefinition Job(string name, string schedule, WorkSpec? work = null) => new()
     {

@@ -12,7 +12,7 @@ using Dcron.Core.Membership;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Pluggable features, which the scheduler hosts without depending on their code.</summary>
-public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
@@ -83,13 +83,13 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
 
     private sealed class FactsActor(long term, IActorRef scheduler) : ClusterStateActor("facts", term, TimeProvider.System, factsFrom: scheduler)
     {
-        protected override void Enter()
+        protected override void OnTermEntered()
         {
         }
 
         protected override bool Recover(object entry) => false;
 
-        protected override bool Take(object message)
+        protected override bool TryHandleMessage(object message)
         {
             Sender.Tell(new Answer((string)message, Term, Facts));
             return true;

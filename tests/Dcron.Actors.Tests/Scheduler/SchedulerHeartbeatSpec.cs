@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>The scheduler's heartbeat, with test probes as the scheduler, its one partition and the watchdog.</summary>
-public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "beats", output)
+public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loggers = []", "beats", output)
 {
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
@@ -60,7 +60,7 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(P
         }
 
         await AnswerAsync(beats, scheduler: false, partition: true);
-        await PassAsync(beats);
+        await AdvanceOneSecondAsync(beats);
 
         var fence = new object();
         Watchdog.Ref.Tell(fence);
@@ -77,19 +77,19 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(P
 
     private async Task AnswerAsync(IActorRef beats, bool scheduler, bool partition, ExpectedDue? expected = null)
     {
-        var asked = await Partition.ExpectMsgAsync<AskBeat>();
-        if (partition) beats.Tell(new BeatTaken(asked.Index, asked.Number, expected));
-        asked = await Scheduler.ExpectMsgAsync<AskBeat>();
-        if (scheduler) beats.Tell(new BeatTaken(asked.Index, asked.Number, null));
+        var asked = await Partition.ExpectMsgAsync<HeartbeatPing>();
+        if (partition) beats.Tell(new HeartbeatPong(asked.Index, asked.Number, expected));
+        asked = await Scheduler.ExpectMsgAsync<HeartbeatPing>();
+        if (scheduler) beats.Tell(new HeartbeatPong(asked.Index, asked.Number, null));
     }
 
     private async Task<SchedulerBeat> NextBeatAsync(IActorRef beats)
     {
-        await PassAsync(beats);
+        await AdvanceOneSecondAsync(beats);
         return await Watchdog.ExpectMsgAsync<SchedulerBeat>();
     }
 
-    private async Task PassAsync(IActorRef beats)
+    private async Task AdvanceOneSecondAsync(IActorRef beats)
     {
         await beats.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
         clock.Advance(TimeSpan.FromSeconds(1));

@@ -17,25 +17,25 @@ public sealed class SlotGrantsSpec
     [Fact]
     public void Grants_no_slots_until_every_partition_has_reported()
     {
-        slots.Note(new SlotsNoted(0, 7, 0, [Waits(0)]));
-        Assert.Empty(slots.Take(Noon));
+        slots.ApplyReport(new SlotsReported(0, 7, 0, [WaitingJob(0)]));
+        Assert.Empty(slots.TakeGrants(Noon));
 
-        slots.Note(new SlotsNoted(1, 9, 0, [Waits(1)]));
+        slots.ApplyReport(new SlotsReported(1, 9, 0, [WaitingJob(1)]));
 
-        Assert.Equal([(0, 7L), (1, 9L)], slots.Take(Noon).Select(g => (g.Partition, g.Grants.Began)).Order());
-        Assert.Empty(slots.Take(Noon));
+        Assert.Equal([(0, 7L), (1, 9L)], slots.TakeGrants(Noon).Select(g => (g.Partition, g.Grants.Began)).Order());
+        Assert.Empty(slots.TakeGrants(Noon));
     }
 
     [Fact]
     public void Grants_a_slot_again_after_the_partition_restarts()
     {
-        slots.Note(new SlotsNoted(0, 7, 0, [Waits(0)]));
-        slots.Note(new SlotsNoted(1, 9, 0, []));
-        var first = Assert.Single(slots.Take(Noon)).Grants;
+        slots.ApplyReport(new SlotsReported(0, 7, 0, [WaitingJob(0)]));
+        slots.ApplyReport(new SlotsReported(1, 9, 0, []));
+        var first = Assert.Single(slots.TakeGrants(Noon)).Grants;
 
-        slots.Note(new SlotsNoted(0, 12, 0, [Waits(0)]));
+        slots.ApplyReport(new SlotsReported(0, 12, 0, [WaitingJob(0)]));
 
-        var again = Assert.Single(slots.Take(Noon)).Grants;
+        var again = Assert.Single(slots.TakeGrants(Noon)).Grants;
         Assert.Equal((12, first.Attempts.Single()), (again.Began, again.Attempts.Single()));
         Assert.True(again.Number > first.Number);
     }
@@ -43,16 +43,16 @@ public sealed class SlotGrantsSpec
     [Fact]
     public void Shows_limit_usage_and_the_head_of_the_queue()
     {
-        slots.Note(new SlotsNoted(0, 1, 0, [Waits(0) with { Taken = 2 }]));
-        slots.Note(new SlotsNoted(1, 1, 0, [Waits(1)]));
+        slots.ApplyReport(new SlotsReported(0, 1, 0, [WaitingJob(0) with { Taken = 2 }]));
+        slots.ApplyReport(new SlotsReported(1, 1, 0, [WaitingJob(1)]));
 
-        var shown = slots.Show(new AskQueue(1), Noon);
+        var shown = slots.BuildQueueView(new AskQueue(1), Noon);
 
         Assert.Equal([new LimitView("cluster", 2, 2, 2)], shown.Limits);
         Assert.Equal(1, Assert.Single(shown.Waiting).Position);
     }
 
-    private static JobSlots Waits(int partition)
+    private static JobSlots WaitingJob(int partition)
     {
         var job = JobId.Of(Names[partition]);
         return new JobSlots(job, ["cluster"], 0, 0, [new SlotRequest(new AttemptId(ExecutionId.Scheduled(job, Noon), "", 1), Noon, 1)]);

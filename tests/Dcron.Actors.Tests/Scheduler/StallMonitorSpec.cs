@@ -13,7 +13,7 @@ using Dcron.Runners.Attempts;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Stall detection by a real scheduler, with default settings and a fake clock.</summary>
-public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class StallMonitorSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
     [Fact]
     public async Task A_new_scheduler_reports_an_empty_stall_list_instead_of_null()
@@ -21,7 +21,7 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
         await JoinAsync();
         await StartDirectoryAsync();
 
-        Assert.True((await ShowAsync(StartScheduler())).Stalls is { IsEmpty: true });
+        Assert.True((await GetSchedulerStatusAsync(StartScheduler())).Stalls is { IsEmpty: true });
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
     {
         var scheduler = await StartAsync(() => Sys.ActorOf(Props.Create(() => new ExecutorWithoutOrders()), ClusterPeers.ExecutorName), "@every 1s");
 
-        var stall = await StallAsync(scheduler, StallCauses.OrdersUnconfirmed);
+        var stall = await WaitForStallAsync(scheduler, StallCauses.OrdersUnconfirmed);
 
         Assert.Equal(("n1", "a"), (stall.Node, Assert.Single(stall.Jobs).Value));
     }
@@ -40,13 +40,13 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
         var scheduler = await StartAsync(StartExecutor, "@manually");
         // A run is refused until the executor has reported to the scheduler.
         var run = new JobCommand.Run(JobId.Of("a"), "r1");
-        await UntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted, "the run is accepted");
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
+        await AdvanceUntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted, "the run is accepted");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
 
-        Assert.Equal("a", Assert.Single((await StallAsync(scheduler, StallCauses.TimeoutOverrun)).Jobs).Value);
+        Assert.Equal("a", Assert.Single((await WaitForStallAsync(scheduler, StallCauses.TimeoutOverrun)).Jobs).Value);
 
-        (await Runner.StartedAsync()).End(RunEnd.Failed("stopped"));
-        await UntilAsync(scheduler, async () => (await ShowAsync(scheduler)).Stalls is { IsEmpty: true }, "the stall is resolved");
+        (await Runner.WaitForStartAsync()).Complete(RunEnd.Failed("stopped"));
+        await AdvanceUntilAsync(scheduler, async () => (await GetSchedulerStatusAsync(scheduler)).Stalls is { IsEmpty: true }, "the stall is resolved");
     }
 
     private async Task<IActorRef> StartAsync(Func<IActorRef> startExecutor, string schedule)
@@ -65,10 +65,10 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
         return scheduler;
     }
 
-    private async Task<Stall> StallAsync(IActorRef scheduler, string cause)
+    private async Task<Stall> WaitForStallAsync(IActorRef scheduler, string cause)
     {
         Stall? found = null;
-        await UntilAsync(scheduler, async () => (found = (await ShowAsync(scheduler)).Stalls?.FirstOrDefault(one => one.Cause == cause)) is not null, cause);
+        await AdvanceUntilAsync(scheduler, async () => (found = (await GetSchedulerStatusAsync(scheduler)).Stalls?.FirstOrDefault(one => one.Cause == cause)) is not null, cause);
         return found!;
     }
 

@@ -11,9 +11,9 @@ using Dcron.Core.Work;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>A daily job that is due in the missing window of a restored store.</summary>
-public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output)
+public sealed class StoreRollbackSpec(ITestOutputHelper output) : SingleNodeTest(output)
 {
-    private readonly RollbackFile file = RollbackFile.Of(Directory.CreateTempSubdirectory("dcron-rollback-").FullName, "n1")!;
+    private readonly RollbackFile file = RollbackFile.ForNode(Directory.CreateTempSubdirectory("dcron-rollback-").FullName, "n1")!;
 
     private IEnumerable<JobEvent> Events =>
         Enumerable.Range(0, 3).SelectMany(p => Journal.Entries($"partition-{p}")).OfType<PartitionEvents>().SelectMany(entry => entry.Events);
@@ -23,12 +23,12 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output
     {
         var scheduler = await RestartAsync(catchUp: false, paused: false);
 
-        await UntilAsync(scheduler, () => Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.Reason })), "it is skipped");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Events.Any(e => e is JobEvent.DueTimesSkipped { Reason: Rollbacks.Reason })), "it is skipped");
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
         Assert.Null(file.Read());
 
         await StopAsync(scheduler);
-        var terms = (await ShowAsync(StartScheduler())).Terms;
+        var terms = (await GetSchedulerStatusAsync(StartScheduler())).Terms;
         Assert.NotNull(terms[^1].Rollback);
         Assert.Equal(terms[^2].Rollback, terms[^1].ToProto().ToCore().Rollback);
     }
@@ -38,11 +38,11 @@ public sealed class StoreRollbackSpec(ITestOutputHelper output) : OneNode(output
     {
         var scheduler = await RestartAsync(catchUp: true, paused: true);
 
-        await UntilAsync(scheduler, () => Task.FromResult(file.Read() is null), "all partitions are paused");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(file.Read() is null), "all partitions are paused");
         Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
 
         scheduler.Tell(new LiftPause(PauseRule.AllJobs), TestActor);
-        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
+        await AdvanceUntilAsync(scheduler, () => Task.FromResult(Runner.StartedCount == 1), "the job runs");
     }
 
     [Fact]

@@ -15,8 +15,8 @@ public sealed class UndeliveredEndsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly JobId Parent = JobId.Of("parent");
-    private static readonly JobId Deaf = JobId.Of("deaf");
-    private static readonly JobId Eager = JobId.Of("eager");
+    private static readonly JobId UnresponsiveJob = JobId.Of("deaf");
+    private static readonly JobId ResponsiveJob = JobId.Of("eager");
 
     private readonly UndeliveredEnds ends = new();
     private readonly JobTable jobs = new();
@@ -28,10 +28,10 @@ public sealed class UndeliveredEndsSpec
         var told = new List<int>();
         for (var second = 0; second < 6; second++)
         {
-            Ended(second, second == 0 ? [Deaf, Eager] : [Eager]);
-            var due = ends.Due(jobs, Noon.AddSeconds(second));
-            if (due.Exists(e => e.Follower == Deaf)) told.Add(second);
-            ends.Answered(new EndsHeard(Parent, Eager, 1, second));
+            AddParentResult(second, second == 0 ? [UnresponsiveJob, ResponsiveJob] : [ResponsiveJob]);
+            var due = ends.TakeDue(jobs, Noon.AddSeconds(second));
+            if (due.Exists(e => e.Dependent == UnresponsiveJob)) told.Add(second);
+            ends.Acknowledge(new ParentResultsAcknowledged(Parent, ResponsiveJob, 1, second));
         }
 
         Assert.Equal([0, 2, 4], told);
@@ -41,25 +41,25 @@ public sealed class UndeliveredEndsSpec
     [Fact]
     public void Records_a_skip_for_a_result_evicted_before_delivery()
     {
-        for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++) Ended(number, [Deaf]);
+        for (var number = 1; number <= ParentOutbox.MaxUndelivered; number++) AddParentResult(number, [UnresponsiveJob]);
         var partition = new Partition(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
-        var end = new JobEvent.ExecutionEnded(Parent, Noon.AddHours(1), ExecutionId.Scheduled(Parent, Noon.AddHours(1)), Outcome.Succeeded, "") { Followers = [Deaf] };
+        var end = new JobEvent.ExecutionEnded(Parent, Noon.AddHours(1), ExecutionId.Scheduled(Parent, Noon.AddHours(1)), Outcome.Succeeded, "") { Dependents = [UnresponsiveJob] };
 
-        Effects.Record(partition, end, jobs.Find(Parent)!);
+        Effects.QueueHistoryRecords(partition, end, jobs.Find(Parent)!);
 
         var skip = Assert.Single(partition.Outbox.Unacknowledged.Skips);
-        Assert.Equal((Deaf, Noon.AddSeconds(1), "after parent"), (skip.Job, skip.Through, skip.Schedule));
+        Assert.Equal((UnresponsiveJob, Noon.AddSeconds(1), "after parent"), (skip.Job, skip.Through, skip.Schedule));
         Assert.StartsWith("after: parent.20261124T120001Z ended, but this job could not be told of it", skip.Reason, StringComparison.Ordinal);
     }
 
-    private void Ended(int number, ImmutableArray<JobId> followers)
+    private void AddParentResult(int number, ImmutableArray<JobId> dependents)
     {
         var job = new JobDefinition { Name = Parent, Schedule = ScheduleParser.Parse("@every 1s", null, Parent), Work = new NoopWork() };
         var before = jobs.Find(Parent) ?? JobState.Apply(null, new JobEvent.Put(Parent, Noon, job, 1))!;
-        var untold = before.ParentOutbox.Undelivered.Select(u => u with { Followers = u.Followers.Remove(Eager) }).Where(u => !u.Followers.IsEmpty);
+        var untold = before.ParentOutbox.Undelivered.Select(u => u with { Dependents = u.Dependents.Remove(ResponsiveJob) }).Where(u => !u.Dependents.IsEmpty);
         var due = Noon.AddSeconds(number);
-        var after = before with { ParentOutbox = new ParentOutbox(1, number, [.. untold, new UndeliveredEnd(number, due, "", Outcome.Succeeded, due, followers)]) };
+        var after = before with { ParentOutbox = new ParentOutbox(1, number, [.. untold, new UndeliveredEnd(number, due, "", Outcome.Succeeded, due, dependents)]) };
         jobs.Set(Parent, after);
-        ends.Note(Parent, after);
+        ends.Track(Parent, after);
     }
 }

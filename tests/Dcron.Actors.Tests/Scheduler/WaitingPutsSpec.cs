@@ -12,7 +12,7 @@ public sealed class WaitingPutsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly WaitingPuts puts = new(patience: TimeSpan.FromSeconds(10));
+    private readonly WaitingPuts puts = new(timeout: TimeSpan.FromSeconds(10));
 
     [Fact]
     public void Returns_all_waiting_saves_once_and_in_order()
@@ -39,7 +39,7 @@ public sealed class WaitingPutsSpec
         puts.Add(Put("a"), ActorRefs.Nobody, Noon);
         puts.Add(Put("b"), ActorRefs.Nobody, Noon);
 
-        Assert.StartsWith("job 'a' was changed by a later request", Assert.Single(puts.TakeOvertaken(JobId.Of("a"))).Reply.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("job 'a' was changed by a later request", Assert.Single(puts.TakeSuperseded(JobId.Of("a"))).Reply.Reason, StringComparison.Ordinal);
         Assert.Equal(["b"], puts.TakeAll(Noon).Select(p => p.Put.Job.Value));
     }
 

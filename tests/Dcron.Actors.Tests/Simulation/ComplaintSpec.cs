@@ -6,9 +6,9 @@ public sealed class ComplaintSpec
     public void Formats_the_message_only_if_the_guarantee_is_violated()
     {
         var told = 0;
-        Promises.Require(kept: true, $"story {++told}");
+        GuaranteeChecker.Require(kept: true, $"story {++told}");
         Assert.Equal(0, told);
 
-        Assert.Equal("story 1", Assert.Throws<BrokenPromise>(() => Promises.Require(kept: false, $"story {++told}")).Message);
+        Assert.Equal("story 1", Assert.Throws<GuaranteeViolationException>(() => GuaranteeChecker.Require(kept: false, $"story {++told}")).Message);
     }
 }

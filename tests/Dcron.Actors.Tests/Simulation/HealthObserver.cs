@@ -16,59 +16,59 @@ internal sealed class HealthObserver(DateTimeOffset since)
 {
     private static readonly StallTimes Times = new(SimulatedScheduler.Settings.StallAfter);
 
-    private readonly AlertState book = new("simulation");
+    private readonly AlertState alertState = new("simulation");
     private readonly ClusterIncidents incidents = new();
     private (Partition Partition, StallDetector Detector)? term;
     private ImmutableArray<NodeView> nodes = [];
-    private DateTimeOffset lookedAt;
+    private DateTimeOffset lastEvaluatedAt;
     private int eventsSeen;
 
     public List<Alert> Raised { get; } = [];
 
     public ImmutableArray<Stall> Stalls { get; private set; } = [];
 
-    public IEnumerable<Alert> Firing => book.Watches.Values.SelectMany(watch => watch.Open);
+    public IEnumerable<Alert> Firing => alertState.Watches.Values.SelectMany(watch => watch.Open);
 
-    public bool IsDue(DateTimeOffset now) => (now - lookedAt).Duration() >= Times.Interval;
+    public bool IsDue(DateTimeOffset now) => (now - lastEvaluatedAt).Duration() >= Times.SampleInterval;
 
     /// <param name="probe">Returns the attempts of a node's executor, or null if it does not respond.</param>
-    public void Look(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
+    public void Evaluate(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
     {
-        (lookedAt, nodes) = (now, up);
+        (lastEvaluatedAt, nodes) = (now, up);
         if (term?.Partition != partition) term = (partition, new StallDetector(Times, "scheduler", 1, now));
         var detector = term.Value.Detector;
-        detector.Note(0, partition.SampleWork(now));
-        detector.Note(nodes);
-        foreach (var node in detector.NodesToProbe) detector.Note(node, new ExecutorProbe(now, probe(node)));
+        detector.RecordSample(0, partition.SampleWork(now));
+        detector.RecordNodes(nodes);
+        foreach (var node in detector.NodesToProbe) detector.RecordProbe(node, new ExecutorProbe(now, probe(node)));
         var report = detector.Evaluate(now);
         Stalls = report.Stalls;
-        Store(ClusterIncidents.JudgeStalls(book.Watches, report, now));
-        Store(incidents.JudgeNodes(book.Watches, nodes, Times.StallAfter, now));
+        ApplyAlerts(ClusterIncidents.EvaluateStalls(alertState.Watches, report, now));
+        ApplyAlerts(incidents.EvaluateNodes(alertState.Watches, nodes, Times.StallAfter, now));
 
         var news = journal.Skip(eventsSeen).ToList();
         eventsSeen += news.Count;
-        var setbacks = (JobsToEvaluate.Of(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
+        var setbacks = (JobsToEvaluate.FromEvents(news)?.Jobs ?? []).ToLookup(one => one.Job, one => one.Setback);
         foreach (var job in partition.Jobs.All.Where(job => !job.Deleted))
         {
-            var facts = PartitionAlertFacts.Of(job, partition, now) with { Setbacks = [.. setbacks[job.Name].OfType<Setback>()] };
-            Store(JobIncidents.Judge(facts, book.Watches.GetValueOrDefault(job.Name.Value), since, now));
+            var facts = PartitionAlertFacts.CreateFacts(job, partition, now) with { RecentFailures = [.. setbacks[job.Name].OfType<RunFailure>()] };
+            ApplyAlerts(JobIncidents.Evaluate(facts, alertState.Watches.GetValueOrDefault(job.Name.Value), since, now));
         }
 
-        foreach (var watch in book.Watches.Values.Where(watch => watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }))
-            Store(JobIncidents.Deleted(watch, now));
-        new FiringAlerts(book.Watches, null).ApplyTo(partition);
+        foreach (var watch in alertState.Watches.Values.Where(watch => watch.IsOfJob && partition.Jobs.Find(JobId.Of(watch.Key)) is not { Deleted: false }))
+            ApplyAlerts(JobIncidents.CloseForDeletedJob(watch, now));
+        new FiringAlerts(alertState.Watches, null).ApplyTo(partition);
     }
 
     /// <summary>The finding that every view of the job shows. Null if the job is healthy or stopped on purpose.</summary>
-    public Finding? FindingOf(JobId id, DateTimeOffset now)
+    public Finding? GetFinding(JobId id, DateTimeOffset now)
     {
-        var view = JobViews.Of(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
-        return JobFindings.Of(view, new JobBlockers(nodes, _ => true, now).Find(view))?.Finding;
+        var view = JobViews.ForJob(term!.Value.Partition.Jobs.Find(id)!, term.Value.Partition, now);
+        return JobFindings.Evaluate(view, new JobBlockers(nodes, _ => true, now).Find(view))?.Finding;
     }
 
-    private void Store(AlertEntry entry)
+    private void ApplyAlerts(AlertEntry entry)
     {
         Raised.AddRange(entry.Alerts.Where(alert => alert.Kind != AlertKind.Recovered));
-        book.Apply(entry with { Alerts = [] });
+        alertState.Apply(entry with { Alerts = [] });
     }
 }

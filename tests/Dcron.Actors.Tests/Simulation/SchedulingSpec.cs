@@ -29,22 +29,22 @@ public sealed class SchedulingSpec
 
     private static readonly TimeSpan[] ClockErrors = [.. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms))];
 
-    private static readonly AfterSchedule AfterC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
-    private static readonly AfterSchedule AfterD = new([JobId.Of("a"), JobId.Of("b"), JobId.Of("c")], AfterOn.Success, AfterJoin.Any);
+    private static readonly AfterSchedule ScheduleOfC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
+    private static readonly AfterSchedule ScheduleOfD = new([JobId.Of("a"), JobId.Of("b"), JobId.Of("c")], AfterOn.Success, AfterJoin.Any);
 
-    private static readonly DependencyGraph Follows = GraphOf((JobId.Of("c"), AfterC), (JobId.Of("d"), AfterD));
+    private static readonly DependencyGraph Dependencies = CreateGraph((JobId.Of("c"), ScheduleOfC), (JobId.Of("d"), ScheduleOfD));
 
     /// <summary>Uses fixed seeds, so that a failure is caused by the change under test.</summary>
     [Fact]
     public void Keeps_the_guarantees_in_a_thousand_scenarios()
     {
         var found = new ConcurrentBag<bool>();
-        RunMany(Scenarios, 1000, scenario => found.Add(Run(scenario, followers: false).FoundDroppedStart));
-        Assert.True(found.Count(one => one) >= TestDepth.Share(600), $"Too few cases: {found.Count(one => one)} dropped starts were found.");
+        RunMany(Scenarios, 1000, scenario => found.Add(Run(scenario, dependents: false).FoundDroppedStart));
+        Assert.True(found.Count(one => one) >= TestDepth.Scale(600), $"Too few cases: {found.Count(one => one)} dropped starts were found.");
     }
 
     [Fact]
-    public void Keeps_the_guarantees_with_dependent_jobs() => RunMany(Scenarios, 40, scenario => Run(scenario, followers: true));
+    public void Keeps_the_guarantees_with_dependent_jobs() => RunMany(Scenarios, 40, scenario => Run(scenario, dependents: true));
 
     /// <summary>Commands outlive their node's process.</summary>
     [Fact]
@@ -56,14 +56,14 @@ public sealed class SchedulingSpec
 
         var (survived, fenced, cutOff) = (reached.Sum(r => r.Survived), reached.Sum(r => r.Fenced), reached.Sum(r => r.CutOff));
         Assert.True(
-            survived >= TestDepth.Share(100) && Math.Min(fenced, cutOff) >= TestDepth.Share(5),
+            survived >= TestDepth.Scale(100) && Math.Min(fenced, cutOff) >= TestDepth.Scale(5),
             $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
     }
 
     /// <summary>The nodes of a job start at different times.</summary>
     [Fact]
     public void Keeps_the_guarantees_with_jitter_per_node() =>
-        RunMany(Scenarios, 60, scenario => Run(scenario, followers: false, (name, variant) => Definition(name, variant) with
+        RunMany(Scenarios, 60, scenario => Run(scenario, dependents: false, (name, variant) => Definition(name, variant) with
         {
             Target = Target.AnyOneNode with { Nodes = (variant % 3) switch { 0 => null, 1 => 2, _ => 1 } },
             Jitter = TimeSpan.FromSeconds(3),
@@ -76,12 +76,12 @@ public sealed class SchedulingSpec
     {
         var reached = new ConcurrentBag<(int Runs, int Skips)>();
 
-        RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, followers: scenario.Length % 10 == 0, Cooling).CheckCooldowns()));
+        RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).CheckCooldowns()));
 
         var (runs, skips) = (reached.Sum(r => r.Runs), reached.Sum(r => r.Skips));
-        Assert.True(Math.Min(runs, skips) >= TestDepth.Share(1000), $"Too few cases: {runs} runs, {skips} skips.");
+        Assert.True(Math.Min(runs, skips) >= TestDepth.Scale(1000), $"Too few cases: {runs} runs, {skips} skips.");
 
-        static JobDefinition Cooling(string name, int variant) => variant % 7 == 3
+        static JobDefinition JobWithCooldown(string name, int variant) => variant % 7 == 3
             ? Definition(name, variant)
             : Definition(name, variant) with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromSeconds(2 + variant % 5) };
     }
@@ -91,25 +91,25 @@ public sealed class SchedulingSpec
     public void Keeps_the_guarantees_with_pause_after_failures()
     {
         var pauses = new ConcurrentBag<int>();
-        RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, followers: scenario.Length % 10 == 0, Guarded).CheckFailureGuard()));
+        RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithFailureGuard).CheckFailureGuard()));
 
-        Assert.True(pauses.Sum() >= TestDepth.Share(100), $"Too few cases: {pauses.Sum()} pauses.");
+        Assert.True(pauses.Sum() >= TestDepth.Scale(100), $"Too few cases: {pauses.Sum()} pauses.");
 
-        static JobDefinition Guarded(string name, int variant) =>
+        static JobDefinition JobWithFailureGuard(string name, int variant) =>
             Definition(name, variant) with { PauseAfterFailures = variant % 7 == 3 ? 0 : 1 + variant / 5 % 3 };
     }
 
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
-        Parallel.For(1, TestDepth.Share(count) + 1, number =>
+        Parallel.For(1, TestDepth.Scale(count) + 1, number =>
         {
             var scenario = scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
             {
                 run(scenario);
             }
-            catch (BrokenPromise e)
+            catch (GuaranteeViolationException e)
             {
-                throw new BrokenPromise($"Scenario {number}: {e.Message}\n{Describe(scenario)}");
+                throw new GuaranteeViolationException($"Scenario {number}: {e.Message}\n{Describe(scenario)}");
             }
         });
 
@@ -117,81 +117,81 @@ public sealed class SchedulingSpec
     [Fact(Explicit = true)]
     public void Keeps_its_promises_whatever_happens()
     {
-        Scenarios.Seeded().Sample(scenario => { Run(scenario, followers: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
+        Scenarios.Seeded().Sample(scenario => { Run(scenario, dependents: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
         AdoptionScenarios.Seeded().Sample(scenario => { RunWithAdoption(scenario); }, iter: 1000, print: Describe);
     }
 
-    private static AdoptionCoverage RunWithAdoption(Step[] scenario) => Run(scenario, followers: scenario.Length % 20 == 0, ReturnGraces).Coverage;
+    private static AdoptionCoverage RunWithAdoption(Step[] scenario) => Run(scenario, dependents: scenario.Length % 20 == 0, ReturnGraces).Coverage;
 
     private static string Describe(Step[] scenario) => string.Join('\n', scenario.Select(step => step.ToString()));
 
-    private static Promises Run(Step[] scenario, bool followers, params TimeSpan[] returnGraces) => Run(scenario, followers, Definition, returnGraces);
+    private static GuaranteeChecker Run(Step[] scenario, bool dependents, params TimeSpan[] returnGraces) => Run(scenario, dependents, Definition, returnGraces);
 
-    private static Promises Run(Step[] scenario, bool followers, Func<string, int, JobDefinition> define, params TimeSpan[] returnGraces)
+    private static GuaranteeChecker Run(Step[] scenario, bool dependents, Func<string, int, JobDefinition> define, params TimeSpan[] returnGraces)
     {
-        var world = new World(ClockErrors, followers ? Follows : new DependencyGraph(), returnGraces);
-        world.Ask(new JobCommand.Put(define("a", 0)));
-        world.Ask(new JobCommand.Put(define("b", scenario.Length)));
-        if (followers)
+        var world = new World(ClockErrors, dependents ? Dependencies : new DependencyGraph(), returnGraces);
+        world.SendCommand(new JobCommand.Put(define("a", 0)));
+        world.SendCommand(new JobCommand.Put(define("b", scenario.Length)));
+        if (dependents)
         {
-            world.Ask(new JobCommand.Put(Definition("c", 0) with { Schedule = AfterC }));
-            world.Ask(new JobCommand.Put(Definition("d", 2) with { Schedule = AfterD }));
+            world.SendCommand(new JobCommand.Put(Definition("c", 0) with { Schedule = ScheduleOfC }));
+            world.SendCommand(new JobCommand.Put(Definition("d", 2) with { Schedule = ScheduleOfD }));
         }
 
         foreach (var step in scenario)
         {
-            world.Pass(TimeSpan.FromMilliseconds(step.Wait), step.Deliveries);
-            Do(world, step, define);
+            world.Advance(TimeSpan.FromMilliseconds(step.WaitMillis), step.Deliveries);
+            ApplyStep(world, step, define);
         }
 
         world.Settle();
         world.CheckSettled();
-        world.Promises.FoundDroppedStart = world.CheckHealth(scenario[^1].Which % 5);
-        return world.Promises;
+        world.Guarantees.FoundDroppedStart = world.CheckHealth(scenario[^1].Selector % 5);
+        return world.Guarantees;
     }
 
-    private static DependencyGraph GraphOf(params (JobId Job, AfterSchedule After)[] jobs)
+    private static DependencyGraph CreateGraph(params (JobId Job, AfterSchedule After)[] jobs)
     {
         var graph = new DependencyGraph();
-        foreach (var (job, after) in jobs) graph.Settle(job, 0, after.Jobs);
+        foreach (var (job, after) in jobs) graph.Commit(job, 0, after.Jobs);
         return graph;
     }
 
-    private static void Do(World world, Step step, Func<string, int, JobDefinition> define)
+    private static void ApplyStep(World world, Step step, Func<string, int, JobDefinition> define)
     {
-        var job = JobId.Of(step.Which % 2 == 0 ? "a" : "b");
-        switch (step.What)
+        var job = JobId.Of(step.Selector % 2 == 0 ? "a" : "b");
+        switch (step.Kind)
         {
-            case 0: world.CrashScheduler(written: step.Which % 2 == 0); break;
-            case 1: world.CrashExecutor(step.Which); break;
-            case 2: world.CutOff(step.Which); break;
+            case 0: world.CrashScheduler(written: step.Selector % 2 == 0); break;
+            case 1: world.CrashExecutor(step.Selector); break;
+            case 2: world.IsolateExecutor(step.Selector); break;
             case 3: world.Heal(); break;
-            case 4: world.Restart($"n{step.Which % 3}", remembers: step.Which % 4 != 0); break;
-            case 5: world.BreakLine(step.Which); break;
-            case 6: world.LoseReports(step.Which); break;
-            case 7: world.RepeatAll(); break;
-            case 8 when step.Which % 2 == 0: world.Drain(step.Which); break;
-            case 8: world.DrainOrUndrain(step.Which); break;
-            case 9 or 10 or 11: world.Ask(new JobCommand.Put(define(job.Value, step.Which))); break;
-            case 12 or 13: world.Ask(new JobCommand.Pause(job, "")); break;
-            case 14 or 15: world.Ask(new JobCommand.Resume(job)); break;
-            case 16: world.Ask(new JobCommand.Delete(job)); break;
-            case 17 when step.Which % 5 == 4: world.RunAgain(job, step.Which); break;
-            case 17: world.Run(job, force: step.Which % 6 == 0); break;
+            case 4: world.Restart($"n{step.Selector % 3}", hasStartLedger: step.Selector % 4 != 0); break;
+            case 5: world.BreakLink(step.Selector); break;
+            case 6: world.LoseReports(step.Selector); break;
+            case 7: world.ResendUnacknowledged(); break;
+            case 8 when step.Selector % 2 == 0: world.AnnounceLeaving(step.Selector); break;
+            case 8: world.DrainOrUndrain(step.Selector); break;
+            case 9 or 10 or 11: world.SendCommand(new JobCommand.Put(define(job.Value, step.Selector))); break;
+            case 12 or 13: world.SendCommand(new JobCommand.Pause(job, "")); break;
+            case 14 or 15: world.SendCommand(new JobCommand.Resume(job)); break;
+            case 16: world.SendCommand(new JobCommand.Delete(job)); break;
+            case 17 when step.Selector % 5 == 4: world.RunAgain(job, step.Selector); break;
+            case 17: world.RunManually(job, force: step.Selector % 6 == 0); break;
             case 18 or 19 or 20: world.Decide(); break;
-            case 21: world.Kill(job, step.Which); break;
-            case 22 or 23: world.ChangeCalendars(step.Which); break;
-            case 24: world.ChangePauses(step.Which); break;
-            case 25: world.StopExecutor(step.Which); break;
-            case 31 or 32 or 33 or 34: world.CrashExecutor(step.Which); break;
-            case >= 35 and <= 41: world.RestartDead($"n{step.Which % 3}", remembers: step.Which % 8 != 0); break;
-            case 42 or 43: world.StopForRestart(step.Which); break;
-            case 44: world.LoseMachine(step.Which); break;
-            case 45: world.Down($"n{step.Which % 3}"); break;
-            case 46: world.SetReturnGrace($"n{step.Which % 3}", ReturnGraces[step.Which / 3 % 3]); break;
-            case 47 or 48: world.CrashScheduler(written: step.Which % 2 == 0); break;
-            case 49 or 50 or 51 or 52: world.Run(TimeSpan.FromSeconds(step.Which % 6 == 0 ? 16 : 2)); break;
-            case >= 53 and <= 58: world.CrashBusyNode(TimeSpan.FromSeconds(step.Which % 8 == 0 ? 18 : step.Which % 5), failsOver: step.What == 58); break;
+            case 21: world.Kill(job, step.Selector); break;
+            case 22 or 23: world.ChangeCalendars(step.Selector); break;
+            case 24: world.ChangePauses(step.Selector); break;
+            case 25: world.StopExecutor(step.Selector); break;
+            case 31 or 32 or 33 or 34: world.CrashExecutor(step.Selector); break;
+            case >= 35 and <= 41: world.RestartDead($"n{step.Selector % 3}", hasStartLedger: step.Selector % 8 != 0); break;
+            case 42 or 43: world.StopForRestart(step.Selector); break;
+            case 44: world.LoseMachine(step.Selector); break;
+            case 45: world.DownNode($"n{step.Selector % 3}"); break;
+            case 46: world.SetReturnGrace($"n{step.Selector % 3}", ReturnGraces[step.Selector / 3 % 3]); break;
+            case 47 or 48: world.CrashScheduler(written: step.Selector % 2 == 0); break;
+            case 49 or 50 or 51 or 52: world.Run(TimeSpan.FromSeconds(step.Selector % 6 == 0 ? 16 : 2)); break;
+            case >= 53 and <= 58: world.CrashBusyNode(TimeSpan.FromSeconds(step.Selector % 8 == 0 ? 18 : step.Selector % 5), failsOver: step.Kind == 58); break;
             default: world.Persist(); break;
         }
     }
@@ -217,5 +217,5 @@ public sealed class SchedulingSpec
         return variant % 9 == 8 ? labels.Add(SimulatedScheduler.Pool.Name, SimulatedScheduler.Pool.Value) : labels;
     }
 
-    private sealed record Step(int Wait, int What, int Deliveries, int Which);
+    private sealed record Step(int WaitMillis, int Kind, int Deliveries, int Selector);
 }

@@ -18,7 +18,7 @@ internal sealed partial class SimulatedExecutor
 
     public bool HasMachine { get; private set; } = true;
 
-    public bool RunsCommands => Alive && ReturnGrace > TimeSpan.Zero && ends.Count > 0;
+    public bool RunsCommands => Alive && ReturnGrace > TimeSpan.Zero && endTimes.Count > 0;
 
     public void Crash(DateTimeOffset now)
     {
@@ -26,7 +26,7 @@ internal sealed partial class SimulatedExecutor
         Alive = false;
         if (ReturnGrace == TimeSpan.Zero) KillCommands();
         // An unconfirmed successor has not moved the fence deadline, so keep any existing one.
-        else foreach (var id in Supervised) fences.TryAdd(id, now + graces[id] - FenceMargin);
+        else foreach (var id in SupervisedAttempts) fences.TryAdd(id, now + graces[id] - FenceMargin);
     }
 
     /// <summary>Simulates the loss of the machine, with its commands, their results and the start ledger.</summary>
@@ -37,10 +37,10 @@ internal sealed partial class SimulatedExecutor
     }
 
     /// <summary>Marks the node as removed while its commands may still run, so that no fence protects them.</summary>
-    public void GiveUp()
+    public void MarkRemoved()
     {
         isRemoved = true;
-        foreach (var id in Supervised) promises.MayOverlap(id);
+        foreach (var id in SupervisedAttempts) promises.AllowOverlap(id);
     }
 
     /// <summary>Fences and finishes commands, as the shim does while no node process is running.</summary>
@@ -50,55 +50,55 @@ internal sealed partial class SimulatedExecutor
         foreach (var (id, at) in fences.Where(fence => fence.Value <= now).ToList())
         {
             fences.Remove(id);
-            promises.MayBeLost(id);
-            if (!starts[id].Exclusive || !ends.TryGetValue(id, out var end) || end <= at) continue;
-            (ends[id], told[id]) = (at, (Outcome.Lost, "fenced"));
+            promises.AllowLoss(id);
+            if (!starts[id].Exclusive || !endTimes.TryGetValue(id, out var end) || end <= at) continue;
+            (endTimes[id], forcedOutcomes[id]) = (at, (Outcome.Lost, "fenced"));
             promises.Coverage.Fenced++;
         }
 
-        foreach (var (id, end) in ends.Where(e => e.Value <= now).ToList()) EndRun(id, end);
+        foreach (var (id, end) in endTimes.Where(e => e.Value <= now).ToList()) EndRun(id, end);
     }
 
-    private IEnumerable<AttemptId> Supervised => ledger.Entries().Select(entry => entry.Id).Where(graces.ContainsKey);
+    private IEnumerable<AttemptId> SupervisedAttempts => ledger.Entries().Select(entry => entry.Id).Where(graces.ContainsKey);
 
-    private void NoteCommand(ArmedAttempt attempt)
+    private void TrackCommand(ArmedAttempt attempt)
     {
         if (ReturnGrace == TimeSpan.Zero) return;
         graces[attempt.Id] = ReturnGrace;
-        promises.Supervised(attempt);
-        if (isRemoved) promises.MayOverlap(attempt.Id);
+        promises.RecordSupervised(attempt);
+        if (isRemoved) promises.AllowOverlap(attempt.Id);
     }
 
     private void KillCommands()
     {
-        foreach (var id in Supervised) promises.MayBeLost(id);
-        foreach (var id in ends.Keys) promises.Stopped(id);
-        ends.Clear();
+        foreach (var id in SupervisedAttempts) promises.AllowLoss(id);
+        foreach (var id in endTimes.Keys) promises.RecordStopped(id);
+        endTimes.Clear();
         fences.Clear();
         graces.Clear();
     }
 
-    /// <param name="remembers">Whether the start ledger survived, which makes this process the successor of the previous one.</param>
-    private void TakeOver(SimulatedExecutor before, bool remembers, DateTimeOffset now)
+    /// <param name="hasStartLedger">Whether the start ledger survived, which makes this process the successor of the previous one.</param>
+    private void AdoptFromPredecessor(SimulatedExecutor before, bool hasStartLedger, DateTimeOffset now)
     {
         if (ReturnGrace == TimeSpan.Zero) before.KillCommands();
         foreach (var entry in before.ledger.Entries().Where(e => e.StartedAt is not null))
         {
             var supervised = before.graces.ContainsKey(entry.Id);
-            if (supervised) AdoptCommand(before, entry, remembers);
-            if (supervised || remembers) Adopt(before, entry, supervised, now);
+            if (supervised) AdoptCommand(before, entry, hasStartLedger);
+            if (supervised || hasStartLedger) Adopt(before, entry, supervised, now);
         }
     }
 
-    private void AdoptCommand(SimulatedExecutor before, LedgerEntry entry, bool remembers)
+    private void AdoptCommand(SimulatedExecutor before, LedgerEntry entry, bool hasStartLedger)
     {
         var id = entry.Id;
         graces[id] = before.graces[id];
         if (before.fences.TryGetValue(id, out var fence)) fences[id] = fence;
-        if (before.told.TryGetValue(id, out var why)) told[id] = why;
-        if (before.ends.Remove(id, out var end)) ends[id] = end;
-        if (ends.ContainsKey(id)) promises.Adopted(id);
+        if (before.forcedOutcomes.TryGetValue(id, out var why)) forcedOutcomes[id] = why;
+        if (before.endTimes.Remove(id, out var end)) endTimes[id] = end;
+        if (endTimes.ContainsKey(id)) promises.RecordAdopted(id);
         // The first order batch lifts the fence, and the process may die before the order to cut off the command arrives.
-        if (!remembers) promises.MayOverlap(id);
+        if (!hasStartLedger) promises.AllowOverlap(id);
     }
 }

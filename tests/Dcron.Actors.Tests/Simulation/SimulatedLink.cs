@@ -16,8 +16,8 @@ internal sealed class SimulatedLink
     public SimulatedLink(long term, SimulatedExecutor executor, Action<object> toPartition)
     {
         (this.term, Executor, this.toPartition) = (term, executor, toPartition);
-        Self = new Mailbox($"link-{executor.Node.Incarnation}", m => Send((SendOrders)m));
-        SayHello();
+        Self = new CallbackActorRef($"link-{executor.Node.Incarnation}", m => Send((SendOrders)m));
+        SendHello();
     }
 
     public SimulatedExecutor Executor { get; }
@@ -45,7 +45,7 @@ internal sealed class SimulatedLink
     {
         ToExecutor.Clear();
         ToScheduler.Clear();
-        SayHello();
+        SendHello();
     }
 
     /// <summary>Drops the reports in flight without breaking the connection.</summary>
@@ -69,10 +69,10 @@ internal sealed class SimulatedLink
 
     public void DeliverToScheduler(int most)
     {
-        while (Reachable && most-- > 0 && ToScheduler.TryDequeue(out var message)) Take(message);
+        while (Reachable && most-- > 0 && ToScheduler.TryDequeue(out var message)) HandleMessage(message);
     }
 
-    private void SayHello()
+    private void SendHello()
     {
         IsUp = false;
         number = 0;
@@ -88,7 +88,7 @@ internal sealed class SimulatedLink
         ToExecutor.Enqueue(batch);
     }
 
-    private void Take(ExecutorMessage message)
+    private void HandleMessage(ExecutorMessage message)
     {
         switch (message)
         {

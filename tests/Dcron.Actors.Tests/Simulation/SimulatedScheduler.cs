@@ -15,7 +15,7 @@ namespace Dcron.Actors.Tests.Simulation;
 internal sealed class SimulatedScheduler
 {
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
-    private static readonly ErrorsFail Log = new();
+    private static readonly FailOnErrorLogger Log = new();
 
     private readonly List<PartitionEvents> journal;
     private readonly List<CalendarEntry> calendars;
@@ -27,20 +27,20 @@ internal sealed class SimulatedScheduler
     private DateTimeOffset? repeatRevocationsAt;
 
     /// <param name="calendars">The journal's calendar entries. They are replayed separately, because no journaled event depends on them.</param>
-    public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph follows,
+    public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph dependencies,
         DateTimeOffset now, FormatGate? formats = null)
     {
         Partition = new(Settings, Log, options: new PartitionOptions(formats));
         (Term, this.journal, this.calendars, this.pauses) = (term, journal, calendars, pauses);
-        self = new Mailbox("partition", _ => { });
+        self = new CallbackActorRef("partition", _ => { });
         foreach (var entry in journal) Partition.Recover(entry);
         foreach (var entry in calendars) Partition.Recover(entry);
         Partition.PauseRules = pauses.LastOrDefault(PauseRules.None);
-        Partition.Followers = follows.Followers;
-        Partition.TakeOver(now);
-        queue.Begin(0);
-        var context = Partition.Context(now);
-        NoteSlots(0, Partition.Jobs.All.Select(j => Partition.Slots.Change(j.Name, j, context)).OfType<JobSlots>(), now);
+        Partition.Dependents = dependencies.Dependents;
+        Partition.BeginTerm(now);
+        queue.ResetPartition(0);
+        var context = Partition.CreateContext(now);
+        UpdateSlotQueue(0, Partition.Jobs.All.Select(j => Partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>(), now);
     }
 
     /// <summary>The concurrency limit of the jobs with the <see cref="Pool"/> label.</summary>
@@ -53,7 +53,7 @@ internal sealed class SimulatedScheduler
     public Partition Partition { get; }
 
     /// <summary>Injected fault: the timer for due jobs never fires.</summary>
-    public bool Forgets { get; set; }
+    public bool IsTimerStuck { get; set; }
 
     public void Tell(object message) => inbox.Add(message);
 
@@ -63,11 +63,11 @@ internal sealed class SimulatedScheduler
         if (inFlight is not null) return false;
         inFlight = new PartitionRound(Partition, now);
         foreach (var message in inbox)
-            if (!inFlight.Take(message)) throw new InvalidOperationException($"A partition does not take {message}.");
+            if (!inFlight.Handle(message)) throw new InvalidOperationException($"A partition does not take {message}.");
         inbox.Clear();
         inFlight.ReviewCrontabs();
-        inFlight.TakeDoubts();
-        if (!Forgets) inFlight.TakeDue(Partition.Queue.TakeDue(now));
+        inFlight.ProcessNodeWaits();
+        if (!IsTimerStuck) inFlight.PlanDueJobs(Partition.Queue.TakeDue(now));
         if (repeatRevocationsAt is { } at && now >= at)
             repeatRevocationsAt = inFlight.RepeatRevocations() ? now + RepeatRevocationAfter : null;
         return true;
@@ -82,19 +82,19 @@ internal sealed class SimulatedScheduler
         if (round.Calendars is { } changed) calendars.Add(changed);
         if (round.NewRules is { } rules) pauses.Add(rules);
         if (!conclude) return;
-        round.Conclude(self);
-        if (round.Slots is { } slots) NoteSlots(slots.HeardGrant, slots.Jobs, now);
+        round.Complete(self);
+        if (round.SlotReport is { } slots) UpdateSlotQueue(slots.LastAppliedGrant, slots.Jobs, now);
         // The scheduler routes dependency messages between partitions. Here they all return to the only one.
         var outgoing = round.ToScheduler
-            .Concat(Partition.UndeliveredEnds.Due(Partition.Jobs, now))
-            .Concat(Partition.Inquiries.Due(Partition.Jobs, now));
-        foreach (var message in outgoing.Where(m => m is ParentEnds or EndsHeard or Inquiry)) Tell(message);
+            .Concat(Partition.UndeliveredEnds.TakeDue(Partition.Jobs, now))
+            .Concat(Partition.Inquiries.TakeDue(Partition.Jobs, now));
+        foreach (var message in outgoing.Where(m => m is ParentResults or ParentResultsAcknowledged or UpstreamProbe)) Tell(message);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
     }
 
-    private void NoteSlots(long heard, IEnumerable<JobSlots> jobs, DateTimeOffset now)
+    private void UpdateSlotQueue(long lastGrantSeen, IEnumerable<JobSlots> jobs, DateTimeOffset now)
     {
-        queue.Note(0, heard, jobs);
+        queue.ApplyReport(0, lastGrantSeen, jobs);
         if (queue.GrantNext(now) is { IsEmpty: false } grants) Tell(new SlotsGranted(0, grants[^1].Number, [.. grants.Select(g => g.Place.Request.Attempt)]));
     }
 
@@ -106,9 +106,9 @@ internal sealed class SimulatedScheduler
         + $"{job.LastRunEnd:O} " + string.Join(' ', job.EndedAhead.Select(d => d.ToString("O"))) + "\n  "
         + string.Join("\n  ", job.Open.Select(o => $"{o.Id} {o.Trigger} r{o.Revision} {o.Withdrawn} " + string.Join(", ", o.Attempts))) + "\n  "
         + string.Join("\n  ", job.Last.Select(l => l.ToString())) + "\n  "
-        + string.Join("\n  ", job.FollowerInbox.Joins.Select(j => $"{j.Due:O} {j.Suffix} {j.Settled} " + string.Join(", ", j.Ends))) + "\n  "
-        + string.Join("\n  ", job.FollowerInbox.Heard.Select(h => h.ToString())) + $" {string.Join(", ", job.FollowerInbox.Missed.Select(j => $"{j.Due:O} {j.Suffix} {string.Join(", ", j.Ends)}"))} {job.FollowerInbox.Floor:O} {job.FollowerInbox.PlannedThrough:O}\n  "
-        + string.Join("\n  ", job.ParentOutbox.Undelivered.Select(u => $"{u.Number} {u.Due:O} {u.Suffix} {u.Outcome} " + string.Join(", ", u.Followers)));
+        + string.Join("\n  ", job.DependentInbox.Joins.Select(j => $"{j.Due:O} {j.Suffix} {j.Settled} " + string.Join(", ", j.Ends))) + "\n  "
+        + string.Join("\n  ", job.DependentInbox.UpstreamOffsets.Select(h => h.ToString())) + $" {string.Join(", ", job.DependentInbox.Missed.Select(j => $"{j.Due:O} {j.Suffix} {string.Join(", ", j.Ends)}"))} {job.DependentInbox.Floor:O} {job.DependentInbox.PlannedThrough:O}\n  "
+        + string.Join("\n  ", job.ParentOutbox.Undelivered.Select(u => $"{u.Number} {u.Due:O} {u.Suffix} {u.Outcome} " + string.Join(", ", u.Dependents)));
 
     public static DcronSettings Settings { get; } = new()
     {
@@ -119,12 +119,12 @@ internal sealed class SimulatedScheduler
         NoNodeGrace = TimeSpan.FromSeconds(10),
         RevocationTimeout = TimeSpan.FromSeconds(5),
         SnapshotAfterEvents = 1000,
-        Warrant = World.Warrant,
+        Lease = World.Lease,
         MaxRunning = 1000,
         OutputLimit = 1000,
         HistoryMaxAge = TimeSpan.FromDays(90),
         ClientTimeout = TimeSpan.FromSeconds(5),
-        DeathCertificate = true,
+        FastCrashDetection = true,
         DoubtGrace = TimeSpan.FromSeconds(6),
         Orphans = OrphanPolicy.Kill,
         Limits = new SlotLimits(0, [(Pool, Slots)]),

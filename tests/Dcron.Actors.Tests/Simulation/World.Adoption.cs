@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Simulation;
 // Events of nodes whose commands outlive their process.
 internal sealed partial class World
 {
-    private static readonly TimeSpan RestartStopTakes = TimeSpan.FromMilliseconds(700);
+    private static readonly TimeSpan RestartShutdownTime = TimeSpan.FromMilliseconds(700);
 
     private readonly Dictionary<string, TimeSpan> returnGraces = [];
     private readonly HashSet<SimulatedExecutor> restarting = [];
@@ -19,15 +19,15 @@ internal sealed partial class World
 
     public void LoseMachine(int which)
     {
-        var executor = latest[$"n{which % 3}"];
+        var executor = latestExecutors[$"n{which % 3}"];
         executor.LoseMachine();
-        if (links.Exists(link => link.Executor == executor)) removals.TryAdd(executor, Now + RemovedAfter);
+        if (links.Exists(link => link.Executor == executor)) removals.TryAdd(executor, Now + RemovalDelay);
     }
 
     /// <summary>A service manager restarts a dead process, perhaps before the cluster has removed it.</summary>
-    public void RestartDead(string name, bool remembers)
+    public void RestartDead(string name, bool hasStartLedger)
     {
-        if (!latest[name].Alive) StartExecutor(name, remembers);
+        if (!latestExecutors[name].Alive) StartExecutor(name, hasStartLedger);
     }
 
     /// <summary>Crashes a node while it runs a command, then restarts it. Random steps rarely produce this main case of adoption.</summary>
@@ -39,24 +39,24 @@ internal sealed partial class World
         CrashExecutor(busy);
         Run(away);
         if (failsOver) CrashScheduler(written: true);
-        RestartDead(name, remembers: true);
+        RestartDead(name, hasStartLedger: true);
     }
 
     /// <summary>Shuts a node down gracefully and leaves its commands running.</summary>
     public void StopForRestart(int which)
     {
-        if (Pick(which) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } || executor.ReturnGrace == TimeSpan.Zero) return;
+        if (PickLink(which) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } || executor.ReturnGrace == TimeSpan.Zero) return;
         executor.Stop();
         restarting.Add(executor);
-        stops[executor] = Now + RestartStopTakes;
+        shutdownDeadlines[executor] = Now + RestartShutdownTime;
         scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
     }
 
     /// <summary>An operator marks a dead node as down, whether or not its commands still run.</summary>
-    public void Down(string name)
+    public void DownNode(string name)
     {
-        if (latest[name].Alive) return;
-        latest[name].GiveUp();
+        if (latestExecutors[name].Alive) return;
+        latestExecutors[name].MarkRemoved();
         scheduler.Tell(new DownNodes([name], ""));
     }
 
@@ -65,7 +65,7 @@ internal sealed partial class World
     {
         for (var until = Now + time; Now < until;)
         {
-            Pass(TimeSpan.FromMilliseconds(500), 100);
+            Advance(TimeSpan.FromMilliseconds(500), 100);
             Persist();
         }
     }

@@ -15,9 +15,9 @@ namespace Dcron.Actors.Tests.Simulation;
 /// <summary>A single-threaded cluster simulation: successive schedulers, executors that join and leave, their links, and the true time.</summary>
 internal sealed partial class World
 {
-    public static readonly TimeSpan Warrant = TimeSpan.FromSeconds(3);
+    public static readonly TimeSpan Lease = TimeSpan.FromSeconds(3);
     public static readonly JobLabel Team = new("team", "a");
-    private static readonly TimeSpan RemovedAfter = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RemovalDelay = TimeSpan.FromSeconds(2);
 
     private readonly List<PartitionEvents> journal = [];
     private readonly List<CalendarEntry> calendarJournal = [];
@@ -26,62 +26,62 @@ internal sealed partial class World
     private PauseRules pauses = PauseRules.None;
     private readonly List<SimulatedLink> links = [];
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> removals = [];
-    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> gone = [];
+    private readonly Dictionary<SimulatedExecutor, DateTimeOffset> leaseExpiries = [];
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> certainlyDead = [];
-    private readonly Dictionary<string, SimulatedExecutor> latest = [];
+    private readonly Dictionary<string, SimulatedExecutor> latestExecutors = [];
     private readonly TimeSpan[] clockErrors;
-    private readonly DependencyGraph follows;
+    private readonly DependencyGraph dependencies;
     private SimulatedScheduler scheduler;
     private Drains drains = Drains.None;
-    private DateTimeOffset? knownAt;
+    private DateTimeOffset? membersKnownAt;
     private long incarnations;
     private int runs;
 
     /// <param name="clockErrors">Clock offsets, which are assigned to the executors in turn.</param>
-    /// <param name="follows">The dependency graph, which never changes.</param>
+    /// <param name="dependencies">The dependency graph, which never changes.</param>
     /// <param name="graces">Return graces of the first nodes. If there are none, no node supports adoption.</param>
-    public World(TimeSpan[] clockErrors, DependencyGraph follows, params TimeSpan[] graces)
+    public World(TimeSpan[] clockErrors, DependencyGraph dependencies, params TimeSpan[] graces)
     {
         HasLongCommands = graces.Length > 0;
         foreach (var (i, grace) in graces.Index()) SetReturnGrace($"n{i}", grace);
-        (this.clockErrors, this.follows) = (clockErrors, follows);
-        Promises = new Promises(journal);
-        scheduler = new SimulatedScheduler(1, journal, calendarJournal, pauseJournal, follows, Now);
-        for (var i = 0; i < 3; i++) StartExecutor($"n{i}", remembers: false);
+        (this.clockErrors, this.dependencies) = (clockErrors, dependencies);
+        Guarantees = new GuaranteeChecker(journal);
+        scheduler = new SimulatedScheduler(1, journal, calendarJournal, pauseJournal, dependencies, Now);
+        for (var i = 0; i < 3; i++) StartExecutor($"n{i}", hasStartLedger: false);
     }
 
-    public Promises Promises { get; }
+    public GuaranteeChecker Guarantees { get; }
 
     public DateTimeOffset Now { get; private set; } = new(2026, 3, 2, 10, 0, 0, 300, TimeSpan.Zero);
 
     /// <summary>Advances time and delivers up to the given number of messages per link and direction.</summary>
-    public void Pass(TimeSpan time, int deliveries)
+    public void Advance(TimeSpan time, int deliveries)
     {
         Now += time;
-        foreach (var executor in latest.Values) executor.Supervise(Now);
-        foreach (var (executor, at) in stops) Stop(executor, at);
+        foreach (var executor in latestExecutors.Values) executor.Supervise(Now);
+        foreach (var (executor, at) in shutdownDeadlines) ContinueShutdown(executor, at);
         foreach (var (executor, at) in removals.Where(r => r.Value <= Now).ToList()) Remove(executor, at);
-        foreach (var (executor, _) in gone.Where(g => g.Value <= Now).ToList())
+        foreach (var (executor, _) in leaseExpiries.Where(g => g.Value <= Now).ToList())
         {
-            gone.Remove(executor);
+            leaseExpiries.Remove(executor);
             scheduler.Tell(new NodeGone(executor.Node.Incarnation));
         }
 
-        if (knownAt <= Now)
+        if (membersKnownAt <= Now)
         {
-            knownAt = null;
-            scheduler.Tell(new NodesKnown([.. links.Select(l => l.Executor.Node.Incarnation), .. gone.Keys.Select(e => e.Node.Incarnation)]));
+            membersKnownAt = null;
+            scheduler.Tell(new NodesKnown([.. links.Select(l => l.Executor.Node.Incarnation), .. leaseExpiries.Keys.Select(e => e.Node.Incarnation)]));
         }
 
-        foreach (var link in links) link.Executor.Work(Now);
-        foreach (var executor in gone.Keys) executor.Work(Now);
-        Exchange(deliveries);
+        foreach (var link in links) link.Executor.Tick(Now);
+        foreach (var executor in leaseExpiries.Keys) executor.Tick(Now);
+        ExchangeMessages(deliveries);
     }
 
     /// <summary>Decides a round without persisting it, so that the following steps happen while its write is in flight.</summary>
     public void Decide()
     {
-        if (scheduler.Decide(Now)) Promises.Heard(Now);
+        if (scheduler.Decide(Now)) Guarantees.RecordShutdownsSeen(Now);
     }
 
     public void Persist()
@@ -90,39 +90,39 @@ internal sealed partial class World
         scheduler.Persist(Now);
     }
 
-    public void Ask(JobCommand command)
+    public void SendCommand(JobCommand command)
     {
-        Promises.Asked(command);
-        scheduler.Tell(new Asked(command, new Mailbox("client", reply => Promises.Answered(command, (JobReply)reply, Now))));
+        Guarantees.RecordCommand(command);
+        scheduler.Tell(new RoutedCommand(command, new CallbackActorRef("client", reply => Guarantees.RecordReply(command, (JobReply)reply, Now))));
     }
 
-    public void Run(JobId job, bool force) => Ask(new JobCommand.Run(job, $"m{++runs}") { Force = force });
+    public void RunManually(JobId job, bool force) => SendCommand(new JobCommand.Run(job, $"m{++runs}") { Force = force });
 
     /// <summary>Reruns one of the job's recently ended executions.</summary>
     public void RunAgain(JobId job, int which)
     {
-        if (scheduler.Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last) Ask(new JobCommand.Run(job, $"m{++runs}") { InPlaceOf = last[which % last.Length].Execution });
+        if (scheduler.Partition.Jobs.Find(job)?.Last is { IsEmpty: false } last) SendCommand(new JobCommand.Run(job, $"m{++runs}") { InPlaceOf = last[which % last.Length].Execution });
     }
 
     /// <summary>Kills one of the job's open executions.</summary>
     public void Kill(JobId job, int which)
     {
-        if (scheduler.Partition.Jobs.Find(job)?.Open is { IsEmpty: false } open) Ask(new JobCommand.Kill(open[which % open.Length].Id, "killed"));
+        if (scheduler.Partition.Jobs.Find(job)?.Open is { IsEmpty: false } open) SendCommand(new JobCommand.Kill(open[which % open.Length].Id, "killed"));
     }
 
     /// <param name="written">Whether the pending round is persisted, without its side effects.</param>
     public void CrashScheduler(bool written)
     {
         if (written) scheduler.Persist(Now, conclude: false);
-        Promises.SchedulerDied(Now);
-        scheduler = new SimulatedScheduler(scheduler.Term + 1, journal, calendarJournal, pauseJournal, follows, Now);
+        Guarantees.RecordSchedulerCrash(Now);
+        scheduler = new SimulatedScheduler(scheduler.Term + 1, journal, calendarJournal, pauseJournal, dependencies, Now);
         scheduler.Tell(drains);
         var members = links.Select(l => l.Executor).ToList();
         links.Clear();
         foreach (var executor in members) links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));
-        knownAt = Now + Warrant;
-        TellCalendars();
-        TellPauses();
+        membersKnownAt = Now + Lease;
+        SendCalendars();
+        SendPauses();
     }
 
     /// <summary>Pauses all jobs or those of one team. Half of the selector values lift the pauses instead.</summary>
@@ -135,40 +135,40 @@ internal sealed partial class World
             _ => [],
         };
         pauses = new PauseRules(pauses.Version + 1, rules);
-        Promises.PausesAsked(pauses);
-        TellPauses();
+        Guarantees.RecordPauseUpdate(pauses);
+        SendPauses();
     }
 
-    private void TellPauses() => scheduler.Tell(new FollowPauses(pauses, new Mailbox("keeper", reply => Promises.PausesAnswered((PausesFollowed)reply))));
+    private void SendPauses() => scheduler.Tell(new ApplyPauses(pauses, new CallbackActorRef("keeper", reply => Guarantees.RecordPauseReply((PausesApplied)reply))));
 
     /// <summary>Replaces the blackout calendar. Every third variant excludes nothing.</summary>
     public void ChangeCalendars(int which)
     {
         var (start, duration) = (which % 3) switch { 0 => ("*/10 * * * * *", 4), 1 => ("*/7 * * * * *", 2), _ => ("@at 2020-01-01T00:00:00Z", 1) };
         var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Of("c")), TimeSpan.FromSeconds(duration));
-        calendars = CalendarCatalogue.Of(calendars.Version + 1, [new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window], Blackout = Blackout.OfAll }]);
-        Promises.CalendarsAsked(calendars);
-        TellCalendars();
+        calendars = CalendarCatalogue.Create(calendars.Version + 1, [new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window], Blackout = Blackout.AllJobs }]);
+        Guarantees.RecordCalendarUpdate(calendars);
+        SendCalendars();
     }
 
-    private void TellCalendars() =>
-        scheduler.Tell(new CalendarsUpdate(calendars, new Mailbox("keeper", reply => Promises.CalendarsAnswered((CalendarsRecorded)reply, Now))));
+    private void SendCalendars() =>
+        scheduler.Tell(new CalendarsUpdate(calendars, new CallbackActorRef("keeper", reply => Guarantees.RecordCalendarReply((CalendarsRecorded)reply, Now))));
 
     public void CrashExecutor(int which)
     {
-        if (Pick(which) is not { Executor.Alive: true } link) return;
+        if (PickLink(which) is not { Executor.Alive: true } link) return;
         link.Executor.Crash(Now);
         // Some crashes are detected with a certain time of death. In the others, the node only stops responding.
         if (which % 2 == 0) certainlyDead[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(which);
-        removals.TryAdd(link.Executor, Now + RemovedAfter);
+        removals.TryAdd(link.Executor, Now + RemovalDelay);
     }
 
     /// <summary>Disconnects an executor. It keeps working while its execution lease lasts, and is downed unless <see cref="Heal"/> is called first.</summary>
-    public void CutOff(int which)
+    public void IsolateExecutor(int which)
     {
-        if (Pick(which) is not { Executor.Alive: true, Reachable: true } link) return;
+        if (PickLink(which) is not { Executor.Alive: true, Reachable: true } link) return;
         link.SetReachable(false);
-        removals.TryAdd(link.Executor, Now + RemovedAfter + RemovedAfter);
+        removals.TryAdd(link.Executor, Now + RemovalDelay + RemovalDelay);
     }
 
     public void Heal()
@@ -180,9 +180,9 @@ internal sealed partial class World
         }
     }
 
-    public void Drain(int which)
+    public void AnnounceLeaving(int which)
     {
-        if (Pick(which) is { } link) scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
+        if (PickLink(which) is { } link) scheduler.Tell(new NodeLeaving(link.Executor.Node.Incarnation));
     }
 
     public void DrainOrUndrain(int which)
@@ -192,17 +192,17 @@ internal sealed partial class World
         scheduler.Tell(drains);
     }
 
-    /// <param name="remembers">Whether the node's start ledger survived.</param>
-    public void Restart(string name, bool remembers)
+    /// <param name="hasStartLedger">Whether the node's start ledger survived.</param>
+    public void Restart(string name, bool hasStartLedger)
     {
-        if (links.All(l => l.Executor.Node.Name != name)) StartExecutor(name, remembers);
+        if (links.All(l => l.Executor.Node.Name != name)) StartExecutor(name, hasStartLedger);
     }
 
-    public void BreakLine(int which) => Pick(which)?.Break();
+    public void BreakLink(int which) => PickLink(which)?.Break();
 
-    public void LoseReports(int which) => Pick(which)?.LoseReports();
+    public void LoseReports(int which) => PickLink(which)?.LoseReports();
 
-    public void RepeatAll()
+    public void ResendUnacknowledged()
     {
         foreach (var link in links)
         {
@@ -218,63 +218,63 @@ internal sealed partial class World
         Heal();
         drains = Drains.None;
         scheduler.Tell(drains);
-        foreach (var name in (string[])["n0", "n1", "n2"]) Restart(name, remembers: true);
+        foreach (var name in (string[])["n0", "n1", "n2"]) Restart(name, hasStartLedger: true);
         for (var i = 0; i < 160; i++)
         {
             if (i == 20) ChangePauses(which: 2);
-            if (i == 20) foreach (var job in scheduler.Partition.Jobs.All.ToList()) Ask(new JobCommand.Resume(job.Name));
-            if (i % 4 == 0) RepeatAll();
-            foreach (var name in (string[])["n0", "n1", "n2"]) Restart(name, remembers: true);
-            Pass(TimeSpan.FromMilliseconds(500), 100);
+            if (i == 20) foreach (var job in scheduler.Partition.Jobs.All.ToList()) SendCommand(new JobCommand.Resume(job.Name));
+            if (i % 4 == 0) ResendUnacknowledged();
+            foreach (var name in (string[])["n0", "n1", "n2"]) Restart(name, hasStartLedger: true);
+            Advance(TimeSpan.FromMilliseconds(500), 100);
             Persist();
-            Exchange(100);
+            ExchangeMessages(100);
         }
     }
 
     public void CheckSettled()
     {
-        Promises.CheckAccounts(scheduler.Partition.Jobs);
+        Guarantees.CheckAccounting(scheduler.Partition.Jobs);
         foreach (var attempt in scheduler.Partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts))
         {
-            if (attempt.IsOver || attempt.StartAt > Now - TimeSpan.FromSeconds(6)) continue;
-            var isQueueMoving = Promises.IsServed(attempt, Now - TimeSpan.FromSeconds(20));
+            if (attempt.IsFinished || attempt.StartAt > Now - TimeSpan.FromSeconds(6)) continue;
+            var isQueueMoving = Guarantees.IsQueueMoving(attempt, Now - TimeSpan.FromSeconds(20));
             var nodes = links.Select(l => $"{l.Executor.Node.Name}/{l.Executor.Node.Incarnation}");
-            Promises.Require(isQueueMoving, $"{attempt} is open for ever:\n{Promises.Story(attempt.Id.Execution)}\n{string.Join(", ", nodes)}");
+            GuaranteeChecker.Require(isQueueMoving, $"{attempt} is open for ever:\n{Guarantees.DescribeEvents(attempt.Id.Execution)}\n{string.Join(", ", nodes)}");
         }
-        Promises.CheckFollowers(scheduler.Partition.Jobs);
+        Guarantees.CheckDependents(scheduler.Partition.Jobs);
         CheckRecovery();
     }
 
     /// <summary>Checks that recovery from the journal reproduces the partition's live state.</summary>
     public void CheckRecovery()
     {
-        var recovered = new SimulatedScheduler(scheduler.Term, journal, calendarJournal, pauseJournal, follows, Now);
+        var recovered = new SimulatedScheduler(scheduler.Term, journal, calendarJournal, pauseJournal, dependencies, Now);
         var (live, again) = (SimulatedScheduler.Describe(scheduler.Partition), SimulatedScheduler.Describe(recovered.Partition));
-        Promises.Require(live == again, $"The live state\n{live}\nis not that of the journal\n{again}");
+        GuaranteeChecker.Require(live == again, $"The live state\n{live}\nis not that of the journal\n{again}");
     }
 
-    private void Exchange(int deliveries)
+    private void ExchangeMessages(int deliveries)
     {
         foreach (var link in links)
         {
             link.DeliverToExecutor(deliveries, Now);
-            link.Executor.Work(Now);
+            link.Executor.Tick(Now);
             if (link.Reachable) link.Executor.SendReports();
             link.DeliverToScheduler(deliveries);
         }
     }
 
-    private SimulatedLink? Pick(int which) => links.Count == 0 ? null : links[which % links.Count];
+    private SimulatedLink? PickLink(int which) => links.Count == 0 ? null : links[which % links.Count];
 
-    private void StartExecutor(string name, bool remembers)
+    private void StartExecutor(string name, bool hasStartLedger)
     {
         // A node cannot have two processes, so crash the previous one if it is still alive.
-        latest.TryGetValue(name, out var before);
+        latestExecutors.TryGetValue(name, out var before);
         before?.Crash(Now);
         var node = new NodeInfo(name, new Incarnation(++incarnations), ImmutableSortedDictionary<string, string>.Empty);
         var (clockError, grace) = (clockErrors[incarnations % clockErrors.Length], returnGraces.GetValueOrDefault(name));
-        var executor = new SimulatedExecutor(node, clockError, grace, this, before is { HasMachine: true } ? before : null, remembers);
-        latest[name] = executor;
+        var executor = new SimulatedExecutor(node, clockError, grace, this, before is { HasMachine: true } ? before : null, hasStartLedger);
+        latestExecutors[name] = executor;
         links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));
     }
 
@@ -282,12 +282,12 @@ internal sealed partial class World
     private void Remove(SimulatedExecutor executor, DateTimeOffset at)
     {
         removals.Remove(executor);
-        if (executor.Alive) executor.GiveUp();
-        Promises.Left(executor.Node.Incarnation, Now);
+        if (executor.Alive) executor.MarkRemoved();
+        Guarantees.RecordNodeLeft(executor.Node.Incarnation, Now);
         links.RemoveAll(l => l.Executor == executor);
         scheduler.Tell(new NodeUnavailable(executor.Node.Incarnation));
-        executor.WarrantEnds = at + Warrant;
+        executor.LeaseEnds = at + Lease;
         if (certainlyDead.TryGetValue(executor, out var stoppedBy)) scheduler.Tell(new NodeGone(executor.Node.Incarnation, stoppedBy));
-        else gone[executor] = at + Warrant;
+        else leaseExpiries[executor] = at + Lease;
     }
 }

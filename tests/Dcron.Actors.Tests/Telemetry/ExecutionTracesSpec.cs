@@ -16,8 +16,8 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     [Fact]
     public void Trace_and_span_IDs_match_the_output_of_sha256sum()
     {
-        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01", new ExecutionTraces("prod", 1).TraceParentOf(AttemptOf("backup")));
-        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00", new ExecutionTraces("prod", 0).TraceParentOf(AttemptOf("backup")));
+        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01", new ExecutionTraces("prod", 1).TraceParentOf(AttemptIdFor("backup")));
+        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00", new ExecutionTraces("prod", 0).TraceParentOf(AttemptIdFor("backup")));
     }
 
     [Fact]
@@ -29,7 +29,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         Assert.Equal(2000, SampledBy(1).Count);
 
         static HashSet<int> SampledBy(double ratio) =>
-            [.. Enumerable.Range(0, 2000).Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptOf($"j{i}").Execution) is not null)];
+            [.. Enumerable.Range(0, 2000).Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptIdFor($"j{i}").Execution) is not null)];
     }
 
     [Fact]
@@ -37,14 +37,14 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     {
         using var listener = Listen();
         var first = await StartAsync();
-        var attempt = (await ArmedAsync(first, Job("backup"))).Id;
-        var second = await TakeOverAsync(first);
-        Ready(second, new LedgerEntry(attempt, LedgerPhase.Running, Due));
+        var attempt = (await PutAndArmAsync(first, Job("backup"))).Id;
+        var second = await FailOverAsync(first);
+        ConnectNode1(second, new LedgerEntry(attempt, LedgerPhase.Running, Due));
         await AdvanceToAsync(second, Due.AddSeconds(1));
 
-        Report(second, Finished(attempt, Outcome.Failed, Due), Finished(attempt, Outcome.Failed, Due));
+        SendReports(second, Finished(attempt, Outcome.Failed, Due), Finished(attempt, Outcome.Failed, Due));
 
-        var trace = await TraceAsync(attempt);
+        var trace = await WaitForTraceAsync(attempt);
         Assert.Equal(["plan 1", "persist 1", "run 2", "end 2", "job backup 2"], trace.Select(span => $"{span.DisplayName} {span.GetTagItem("dcron.term")}"));
         var (run, root) = (trace[2], trace[^1]);
         Assert.All(trace[..^1], span => Assert.Equal((root.TraceId, root.SpanId), (span.TraceId, span.ParentSpanId)));
@@ -57,36 +57,36 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     {
         using var listener = Listen();
         var partition = await StartAsync();
-        Ready(partition);
+        ConnectNode1(partition);
         await PutAsync(partition, Job("tick", "* * * * * *"));
         var attempts = Enumerable.Range(1, 16).Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Of("tick"), Noon.AddSeconds(i)), "n1", 1)).ToList();
         foreach (var attempt in attempts)
         {
             await AdvanceToAsync(partition, attempt.Execution.Due);
-            Report(partition, Finished(attempt, Outcome.Succeeded, attempt.Execution.Due));
+            SendReports(partition, Finished(attempt, Outcome.Succeeded, attempt.Execution.Due));
             await FindAsync(partition, "tick");
         }
 
         foreach (var attempt in attempts)
-            Assert.Equal(["plan", "persist", "run", "end", "job tick"], (await TraceAsync(attempt)).Select(span => span.DisplayName));
+            Assert.Equal(["plan", "persist", "run", "end", "job tick"], (await WaitForTraceAsync(attempt)).Select(span => span.DisplayName));
     }
 
     [Fact]
     public void A_lost_attempt_keeps_its_span_ID_and_a_revoked_one_gets_a_disarm_span()
     {
         using var listener = Listen();
-        var (round, lost, later) = (new RoundSpans(Options.Traces!), AttemptOf("lost"), Due.AddSeconds(20));
-        round.Note(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
-        round.Note(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptOf("paused")));
+        var (round, lost, later) = (new RoundSpans(Options.Traces!), AttemptIdFor("lost"), Due.AddSeconds(20));
+        round.Add(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
+        round.Add(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptIdFor("paused")));
         Assert.Empty(spans);
 
-        round.Tell(term: 1, TimeSpan.Zero, later);
+        round.Emit(term: 1, TimeSpan.Zero, later);
 
         Assert.Equal([("run", "Lost"), ("disarm", null)], spans.Select(span => (span.DisplayName, span.StatusDescription)));
         Assert.Contains($"-{spans.First().SpanId}-", Options.Traces!.TraceParentOf(lost));
     }
 
-    private async Task<List<Activity>> TraceAsync(AttemptId attempt)
+    private async Task<List<Activity>> WaitForTraceAsync(AttemptId attempt)
     {
         var trace = spans.Where(span => span.GetTagItem("dcron.execution") as string == attempt.Execution.ToString());
         await AwaitConditionAsync(() => trace.Any(span => span.ParentSpanId == default), TimeSpan.FromSeconds(60), TimeSpan.FromMilliseconds(20));

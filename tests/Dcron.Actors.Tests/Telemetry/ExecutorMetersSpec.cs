@@ -15,12 +15,12 @@ public sealed class ExecutorMetersSpec
         using var meters = new ExecutorMeters(scope: this);
         var seen = new List<string>();
         using var listener = Listen(this, seen);
-        var attempt = Runs.Of(new NoopWork()).Attempt;
+        var attempt = Runs.Create(new NoopWork()).Attempt;
         var start = attempt.StartAt.AddMilliseconds(250);
 
-        meters.Started(attempt, start);
-        meters.Ended(attempt, new AttemptResult(Outcome.TimedOut, null, "", start, start.AddSeconds(2)));
-        meters.Note(armed: 4, running: 2, term: 7);
+        meters.RecordStarted(attempt, start);
+        meters.RecordEnded(attempt, new AttemptResult(Outcome.TimedOut, null, "", start, start.AddSeconds(2)));
+        meters.UpdateGauges(armed: 4, running: 2, term: 7);
         listener.RecordObservableInstruments();
 
         Assert.Equal(
@@ -39,13 +39,13 @@ public sealed class ExecutorMetersSpec
         {
             if (instrument.Meter.Scope == scope) self.EnableMeasurementEvents(instrument);
         };
-        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => Note(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => Note(instrument.Name, value, tags));
-        listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => Note(instrument.Name, value, tags));
+        listener.SetMeasurementEventCallback<double>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
+        listener.SetMeasurementEventCallback<long>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
+        listener.SetMeasurementEventCallback<int>((instrument, value, tags, _) => RecordMeasurement(instrument.Name, value, tags));
         listener.Start();
         return listener;
 
-        void Note(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
+        void RecordMeasurement(string name, double value, ReadOnlySpan<KeyValuePair<string, object?>> tags) =>
             seen.Add(string.Join(' ', [FormattableString.Invariant($"{name} {value}"), .. tags.ToArray().Select(t => $"{t.Key}={t.Value}")]));
     }
 }

@@ -12,13 +12,13 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Watchdog;
 
 /// <summary>The watchdog, with the test sending or withholding the scheduler's heartbeats.</summary>
-public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "watchdog", output)
+public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(LongTimeouts.Settings + "akka.loglevel = INFO\nakka.loggers = [\"Akka.TestKit.TestEventListener, Akka.TestKit\"]", "watchdog", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
     private readonly FakeTimeProvider clock = new(Noon);
     private readonly List<Update> published = [];
-    private bool isSpokesman = true;
+    private bool isPublisher = true;
 
     [Fact]
     public async Task Publishes_nothing_while_heartbeats_arrive()
@@ -26,8 +26,8 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         var watchdog = await StartAsync();
         for (var i = 0; i < 20; i++)
         {
-            watchdog.Tell(Beat());
-            await PassAsync(watchdog, 1);
+            watchdog.Tell(Heartbeat());
+            await AdvanceSecondsAsync(watchdog, 1);
         }
 
         Assert.Empty(published);
@@ -38,13 +38,13 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     {
         var watchdog = await StartAsync();
         var job = new ExpectedDue(JobId.Of("each-second"), Noon.AddSeconds(1), "* * * * * *", null);
-        watchdog.Tell(Beat([job, new ExpectedDue(JobId.Of("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")]));
-        await PassAsync(watchdog, 3);
+        watchdog.Tell(Heartbeat([job, new ExpectedDue(JobId.Of("later"), Noon.AddMinutes(5), "*/5 * * * *", "Europe/Berlin")]));
+        await AdvanceSecondsAsync(watchdog, 3);
         Assert.Empty(published);
 
         await EventFilter.Error(contains: "has sent no heartbeat for 4 s, and no standby has taken over. "
-            + "Since then at least 4 due times have passed for each-second.").ExpectOneAsync(() => PassAsync(watchdog, 1));
-        await PassAsync(watchdog, 10);
+            + "Since then at least 4 due times have passed for each-second.").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
+        await AdvanceSecondsAsync(watchdog, 10);
 
         Assert.Equal([new Update.SchedulerSilent(Noon.AddSeconds(4), 3, "s1", "scheduler", 4)], published);
     }
@@ -53,14 +53,14 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     public async Task Logs_reminders_while_heartbeats_are_missing_and_logs_the_recovery()
     {
         var watchdog = await StartAsync();
-        watchdog.Tell(Beat());
-        await PassAsync(watchdog, 4);
+        watchdog.Tell(Heartbeat());
+        await AdvanceSecondsAsync(watchdog, 4);
 
-        await EventFilter.Error(contains: "has sent no heartbeat for 34 s").ExpectOneAsync(() => PassAsync(watchdog, 30));
+        await EventFilter.Error(contains: "has sent no heartbeat for 34 s").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 30));
         await EventFilter.Info(contains: "is responding again on node s2 (term 4) after 34 s").ExpectOneAsync(async () =>
         {
-            watchdog.Tell(Beat() with { Term = 4, Node = "s2" });
-            await PassAsync(watchdog, 3);
+            watchdog.Tell(Heartbeat() with { Term = 4, Node = "s2" });
+            await AdvanceSecondsAsync(watchdog, 3);
         });
 
         Assert.Single(published);
@@ -70,11 +70,11 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     public async Task Ignores_heartbeats_from_an_earlier_term()
     {
         var watchdog = await StartAsync();
-        watchdog.Tell(Beat() with { Term = 4 });
+        watchdog.Tell(Heartbeat() with { Term = 4 });
         for (var i = 0; i < 4; i++)
         {
-            watchdog.Tell(Beat());
-            await PassAsync(watchdog, 1);
+            watchdog.Tell(Heartbeat());
+            await AdvanceSecondsAsync(watchdog, 1);
         }
 
         Assert.Equal(4, Assert.IsType<Update.SchedulerSilent>(Assert.Single(published)).Term);
@@ -88,8 +88,8 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         {
             for (var i = 0; i < 5; i++)
             {
-                watchdog.Tell(Beat() with { Silent = ["partition 3"] });
-                await PassAsync(watchdog, 1);
+                watchdog.Tell(Heartbeat() with { Silent = ["partition 3"] });
+                await AdvanceSecondsAsync(watchdog, 1);
             }
         });
 
@@ -99,11 +99,11 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     [Fact]
     public async Task Logs_but_does_not_publish_if_another_node_is_responsible()
     {
-        isSpokesman = false;
+        isPublisher = false;
         var watchdog = await StartAsync();
-        watchdog.Tell(Beat());
+        watchdog.Tell(Heartbeat());
 
-        await EventFilter.Error(contains: "has sent no heartbeat").ExpectOneAsync(() => PassAsync(watchdog, 4));
+        await EventFilter.Error(contains: "has sent no heartbeat").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 4));
 
         Assert.Empty(published);
     }
@@ -112,24 +112,24 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     public async Task Waits_a_minute_for_the_first_heartbeat_after_startup()
     {
         var watchdog = await StartAsync();
-        await PassAsync(watchdog, 60);
+        await AdvanceSecondsAsync(watchdog, 60);
 
-        await EventFilter.Error(contains: "No scheduler heartbeat since this node started").ExpectOneAsync(() => PassAsync(watchdog, 1));
+        await EventFilter.Error(contains: "No scheduler heartbeat since this node started").ExpectOneAsync(() => AdvanceSecondsAsync(watchdog, 1));
     }
 
-    private static SchedulerBeat Beat(params ExpectedDue[] expected) => new(3, "s1", Noon, [], [.. expected]);
+    private static SchedulerBeat Heartbeat(params ExpectedDue[] expected) => new(3, "s1", Noon, [], [.. expected]);
 
     private async Task<IActorRef> StartAsync()
     {
         var time = clock;
-        Func<string, bool> speaks = _ => isSpokesman;
+        Func<string, bool> speaks = _ => isPublisher;
         Action<Update> publish = published.Add;
         var watchdog = Sys.ActorOf(Props.Create(() => new WatchdogActor(time, speaks, publish)));
-        await PassAsync(watchdog, 0);
+        await AdvanceSecondsAsync(watchdog, 0);
         return watchdog;
     }
 
-    private async Task PassAsync(IActorRef watchdog, int seconds)
+    private async Task AdvanceSecondsAsync(IActorRef watchdog, int seconds)
     {
         for (var i = 0; i <= seconds; i++)
         {

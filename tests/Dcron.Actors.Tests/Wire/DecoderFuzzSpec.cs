@@ -19,22 +19,22 @@ public sealed class DecoderFuzzSpec
     public static TheoryData<string> Decoders => ["frame", "pack", "pack entries", "backup", "backup page"];
 
     [Theory, MemberData(nameof(Decoders))]
-    public Task Survives_fuzzing(string decoder) => FuzzerOf(decoder).RunAsync(inputs: decoder == "backup page" ? 300 : 3000);
+    public Task Survives_fuzzing(string decoder) => GetFuzzer(decoder).RunAsync(inputs: decoder == "backup page" ? 300 : 3000);
 
     [Theory(Explicit = true), MemberData(nameof(Decoders))]
-    public Task Survives_fuzzing_for_longer(string decoder) => FuzzerOf(decoder).ExploreAsync(Decoders.Count);
+    public Task Survives_fuzzing_for_longer(string decoder) => GetFuzzer(decoder).ExploreAsync(Decoders.Count);
 
     // Compression and checksums reject nearly every mutation, so the inner formats are fuzzed separately.
-    private static Fuzzer FuzzerOf(string decoder) => decoder switch
+    private static Fuzzer GetFuzzer(string decoder) => decoder switch
     {
-        "frame" => Of([.. FrameCorpus()], ReadFrame),
-        "pack" => Of([PackData.Compress(PackEntries(), order: 1)], ReadPack),
-        "pack entries" => Of([PackEntries()], entries => ReadPack(PackData.Compress(entries, order: 1))),
-        "backup" => Of([JsonSerializer.SerializeToUtf8Bytes(FileOf(BackupFile.Compress(Page)), BackupFile.Json)], bytes => BackupFile.Read(bytes)),
-        _ => Of([WireTable.ByType[typeof(BackupPage)].Write(Page)], ReadPage),
+        "frame" => CreateFuzzer([.. FrameCorpus()], ReadFrame),
+        "pack" => CreateFuzzer([PackData.Compress(PackEntries(), order: 1)], ReadPack),
+        "pack entries" => CreateFuzzer([PackEntries()], entries => ReadPack(PackData.Compress(entries, order: 1))),
+        "backup" => CreateFuzzer([JsonSerializer.SerializeToUtf8Bytes(CreateBackupFile(BackupFile.Compress(Page)), BackupFile.Json)], bytes => BackupFile.Read(bytes)),
+        _ => CreateFuzzer([WireTable.ByType[typeof(BackupPage)].Write(Page)], ReadPage),
     };
 
-    private static Fuzzer Of(byte[][] corpus, Action<byte[]> decode) => new(corpus, bytes =>
+    private static Fuzzer CreateFuzzer(byte[][] corpus, Action<byte[]> decode) => new(corpus, bytes =>
     {
         try
         {
@@ -51,20 +51,20 @@ public sealed class DecoderFuzzSpec
     {
         var place = new Frames.Place { Protocol = "tcp", System = "dcron", Host = "127.0.0.1", Port = 4053 };
         var join = new Frames.Join { Process = new() { Place = place, Uid = 7 }, Roles = { "executor" } };
-        byte[][] ofAkka =
+        byte[][] akkaFrames =
         [
             new Frames.Frame { Control = new() { Command = 1, Handshake = new() { Origin = place, Uid = 7 } } }.ToByteArray(),
-            Delivery(5, "Akka.Cluster.InternalClusterAction+Join, Akka.Cluster", join.ToByteArray()),
-            Delivery(6, "", new Frames.Wrapper { Content = new() { Serializer = 5, Manifest = "HB" } }.ToByteArray()),
+            DeliveryFrame(5, "Akka.Cluster.InternalClusterAction+Join, Akka.Cluster", join.ToByteArray()),
+            DeliveryFrame(6, "", new Frames.Wrapper { Content = new() { Serializer = 5, Manifest = "HB" } }.ToByteArray()),
         ];
-        var ofDcron = from sample in Samples.All
+        var dcronFrames = from sample in Samples.All
                       let row = WireTable.ByType[sample.Value.GetType()]
-                      select Delivery(DcronSerializer.Number, row.Manifest, row.Write(sample.Value));
+                      select DeliveryFrame(DcronSerializer.Number, row.Manifest, row.Write(sample.Value));
         // Repeated, so that they are chosen about as often as all of Dcron's messages.
-        return Enumerable.Repeat(ofAkka, 50).SelectMany(frames => frames).Concat(ofDcron);
+        return Enumerable.Repeat(akkaFrames, 50).SelectMany(frames => frames).Concat(dcronFrames);
     }
 
-    private static byte[] Delivery(int serializer, string manifest, byte[] body)
+    private static byte[] DeliveryFrame(int serializer, string manifest, byte[] body)
     {
         var content = new Frames.Content { Serializer = serializer, Manifest = manifest, Body = ByteString.CopyFrom(body) };
         return new Frames.Frame { Delivery = new Frames.Delivery { Envelope = new() { Content = content } }.ToByteString() }.ToByteArray();
@@ -95,15 +95,15 @@ public sealed class DecoderFuzzSpec
         var (names, due) = (new PackedNames(null), HistoryRecords.Noon.ToUnixTimeSeconds());
         var pack = new Pack(1, due, due, 1, data);
         var order = PackData.OrderOf(pack);
-        foreach (var entry in PackData.EntriesOf(pack)) entry.Read(names.Jobs[names.JobOf(entry)], names.NodeOf(entry), order).With(null);
+        foreach (var entry in PackData.EntriesOf(pack)) entry.Read(names.Jobs[names.GetJobIndex(entry)], names.GetNodeName(entry), order).MergeWith(null);
     }
 
     private static void ReadPage(byte[] page)
     {
         using var compressed = new MemoryStream();
         using (var zip = new ZLibStream(compressed, CompressionLevel.Fastest, leaveOpen: true)) zip.Write(page);
-        Assert.Single(FileOf(compressed.ToArray()).ReadPages());
+        Assert.Single(CreateBackupFile(compressed.ToArray()).ReadPages());
     }
 
-    private static BackupFile FileOf(byte[] page) => BackupFile.Of(DateTimeOffset.UnixEpoch, default, [page]);
+    private static BackupFile CreateBackupFile(byte[] page) => BackupFile.Create(DateTimeOffset.UnixEpoch, default, [page]);
 }

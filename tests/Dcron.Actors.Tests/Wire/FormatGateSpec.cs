@@ -6,12 +6,12 @@ namespace Dcron.Actors.Tests.Wire;
 
 public sealed class FormatGateSpec
 {
-    private const string Current = "setting:formats-2=on setting:formats-3=on";
+    private const string CurrentReleaseRoles = "setting:formats-2=on setting:formats-3=on";
 
-    private readonly Mark mark = new();
+    private readonly InMemoryFormatMarker mark = new();
 
     [Theory]
-    [InlineData("scheduler " + Current, true, true)]
+    [InlineData("scheduler " + CurrentReleaseRoles, true, true)]
     [InlineData("api setting:formats-3=on", true, true)]
     [InlineData("scheduler setting:formats-2=on", true, false)]
     [InlineData("scheduler", false, false)]
@@ -21,7 +21,7 @@ public sealed class FormatGateSpec
     {
         var gate = GateWith(other);
 
-        Assert.Equal((two, three), (gate.AllAdmit(StoreFormat.V2), gate.AllAdmit(StoreFormat.V3)));
+        Assert.Equal((two, three), (gate.AllMembersAccept(StoreFormat.V2), gate.AllMembersAccept(StoreFormat.V3)));
         Assert.Equal(StoreFormat.V1, mark.Format);
     }
 
@@ -30,9 +30,9 @@ public sealed class FormatGateSpec
     {
         var gate = GateWith("scheduler setting:formats-2=on");
 
-        await PassAsync(gate, StoreFormat.V2);
+        await WaitForUpgradeAsync(gate, StoreFormat.V2);
 
-        Assert.False(gate.TryPass(StoreFormat.V3));
+        Assert.False(gate.TryEnable(StoreFormat.V3));
         Assert.Equal(
             "Storage format 2: rollback to 0.2.0 or 0.3.0 is possible; format 3 is held back by other",
             await gate.DescribeAsync(TestContext.Current.CancellationToken));
@@ -41,25 +41,25 @@ public sealed class FormatGateSpec
     [Fact]
     public async Task Format_3_is_allowed_only_after_the_store_is_upgraded()
     {
-        var gate = GateWith("scheduler " + Current);
-        await PassAsync(gate, StoreFormat.V2);
+        var gate = GateWith("scheduler " + CurrentReleaseRoles);
+        await WaitForUpgradeAsync(gate, StoreFormat.V2);
 
-        Assert.False(gate.TryPass(StoreFormat.V3));
-        await PassAsync(gate, StoreFormat.V3);
+        Assert.False(gate.TryEnable(StoreFormat.V3));
+        await WaitForUpgradeAsync(gate, StoreFormat.V3);
 
         Assert.Equal("Storage format 3: rollback to 0.3.0 is possible", await gate.DescribeAsync(TestContext.Current.CancellationToken));
     }
 
-    private static Task PassAsync(FormatGate gate, StoreFormat format) =>
-        Task.Run(() => Assert.True(SpinWait.SpinUntil(() => gate.TryPass(format), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
+    private static Task WaitForUpgradeAsync(FormatGate gate, StoreFormat format) =>
+        Task.Run(() => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(format), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
 
     private FormatGate GateWith(string other)
     {
-        List<HashSet<string>> members = [[.. $"scheduler {Current}".Split(' ')], [.. other.Split(' '), "name:other"]];
+        List<HashSet<string>> members = [[.. $"scheduler {CurrentReleaseRoles}".Split(' ')], [.. other.Split(' '), "name:other"]];
         return new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
     }
 
-    private sealed class Mark : IFormatMark
+    private sealed class InMemoryFormatMarker : IFormatMark
     {
         public StoreFormat Format { get; private set; } = StoreFormat.V1;
 

@@ -67,15 +67,15 @@ internal static class GenJob
 
     private static readonly Gen<JobId> Name = Gen.String[Gen.Char["abcxyz019_-äßж"], 1, JobId.MaxLength].Select(JobId.Of);
 
-    private static readonly Gen<(string Text, string? Zone)> When = Gen.Select(
+    private static readonly Gen<(string Text, string? Zone)> ScheduleAndZone = Gen.Select(
         Gen.OneOf("0 12 * * *", "H H * * 1-5", "*/5 0 0 L * *", "@every 1h30m", "@daily", "@at 2026-12-24T18:00:00Z", "@manually", "@reboot"),
         Gen.OneOf<string?>("Europe/Berlin", "America/New_York", null));
 
     private static readonly Gen<JobInput> Input = Gen.Select(Text, Gen.Enum<InputKind>(), Text.Array[0, 3], Text, (name, kind, choices, description) =>
         new JobInput(name, kind) { Choices = [.. choices], Default = choices.FirstOrDefault(), Description = description });
 
-    private static readonly Gen<JobDefinition> Basic =
-        Gen.Select(Name, When, Work, Text, Map, Gen.Select(Text, Text), Input.Array[0, 2])
+    private static readonly Gen<JobDefinition> BasicJob =
+        Gen.Select(Name, ScheduleAndZone, Work, Text, Map, Gen.Select(Text, Text), Input.Array[0, 2])
             .Select((name, when, work, description, labels, owner, inputs) => new JobDefinition
             {
                 Name = name,
@@ -87,34 +87,34 @@ internal static class GenJob
                 Owner = new Owner(owner.Item1, owner.Item2),
             });
 
-    private static readonly Gen<JobDefinition> Placed =
-        Gen.Select(Basic, Map, MaybeCount, Gen.Enum<OverlapPolicy>(), Gen.Enum<OnLost>(), Gen.Bool)
+    private static readonly Gen<JobDefinition> JobWithPlacement =
+        Gen.Select(BasicJob, Map, MaybeCount, Gen.Enum<OverlapPolicy>(), Gen.Enum<OnLost>(), Gen.Bool)
             .Select((job, tags, nodes, overlap, onLost, ephemeral) =>
                 job with { Target = new Target(tags, nodes), Overlap = overlap, OnLost = onLost, Ephemeral = ephemeral })
             .SelectMany(job => Gen.Select(Gen.Enum<PlacementPolicy>(), MaybeDuration, Gen.Int), (job, where) => job with { Priority = where.Item3, Target = job.Target with { Place = where.Item1, Wait = where.Item2 } });
 
-    private static readonly Gen<JobDefinition> Expected =
-        Gen.Select(Placed, MaybeDuration, Gen.Int[1, 23], Gen.Bool).Select((job, within, hour, all) => job with
+    private static readonly Gen<JobDefinition> JobWithSla =
+        Gen.Select(JobWithPlacement, MaybeDuration, Gen.Int[1, 23], Gen.Bool).Select((job, within, hour, all) => job with
         {
             Expect = all
                 ? new() { DoneBy = new TimeOnly(hour, 5), TimeZone = "Asia/Tokyo", RunsAtLeast = RunLength.Usual, RunsAtMost = new(TimeSpan.FromHours(hour)) }
                 : new Expectations { StartsWithin = within },
         });
 
-    private static readonly Gen<JobDefinition> Timed =
-        Gen.Select(Expected, Name.Array[0, 3], Gen.Enum<OnExcluded>(), Gen.Bool, Duration)
+    private static readonly Gen<JobDefinition> JobWithCalendars =
+        Gen.Select(JobWithSla, Name.Array[0, 3], Gen.Enum<OnExcluded>(), Gen.Bool, Duration)
             .Select((job, calendars, onExcluded, ignore, jitter) =>
                 job with { Calendars = [.. calendars.Select(c => CalendarId.Of(c.Value))], OnExcluded = onExcluded, IgnoreBlackouts = ignore, Jitter = jitter });
 
-    private static readonly Gen<JobDefinition> Watched =
-        Gen.Select(Timed, Text.Array[3], Gen.Int, Text.Array[1, 3], Gen.Bool).Select((job, texts, line, nodes, isLocal) => job with
+    private static readonly Gen<JobDefinition> CrontabJob =
+        Gen.Select(JobWithCalendars, Text.Array[3], Gen.Int, Text.Array[1, 3], Gen.Bool).Select((job, texts, line, nodes, isLocal) => job with
         {
             Crontab = new CrontabSource { File = texts[0], Line = line, Key = texts[1], Digest = texts[2], Nodes = [.. nodes], IsLocal = isLocal },
         });
 
     public static readonly Gen<JobDefinition> Any =
         Gen.Select(
-            Gen.OneOf(Timed, Watched),
+            Gen.OneOf(JobWithCalendars, CrontabJob),
             Gen.Select(Gen.Enum<CatchUp>(), Duration),
             Gen.Select(Gen.Int, Duration, Gen.Double, Duration, Gen.Double[0, 1], Gen.Bool),
             Gen.Select(MaybeDuration, Duration),

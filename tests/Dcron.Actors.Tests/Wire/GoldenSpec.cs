@@ -16,18 +16,18 @@ public sealed class GoldenSpec
 
         var read = WireTable.ByManifest[name.Split('.')[0]].Read(Golden[name]);
 
-        Assert.Equal(Shape.Of(value), Shape.Of(read));
+        Assert.Equal(Shape.Describe(value), Shape.Describe(read));
     }
 
     [Fact]
     public void The_golden_file_contains_every_sample()
     {
-        var missing = Samples.All.Where(sample => !Golden.ContainsKey(sample.Name)).Select(sample => Line(sample.Name, sample.Value)).ToList();
+        var missing = Samples.All.Where(sample => !Golden.ContainsKey(sample.Name)).Select(sample => FormatGoldenLine(sample.Name, sample.Value)).ToList();
 
         Assert.True(missing.Count == 0, "Add these lines to golden-v1.txt:\n" + string.Join('\n', missing));
     }
 
-    private static string Line(string name, object value) =>
+    private static string FormatGoldenLine(string name, object value) =>
         $"{name} {Convert.ToBase64String(WireTable.ByType[value.GetType()].Write(value))}".TrimEnd();
 
     private static Dictionary<string, byte[]> ReadAll(string file)

@@ -18,7 +18,7 @@ public sealed class LargeListsSpec
     [Fact]
     public void An_oversized_page_of_alerts_is_truncated_and_flagged_as_incomplete()
     {
-        ImmutableArray<Alert> alerts = [.. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => Largest(i, AlertKind.Failed))];
+        ImmutableArray<Alert> alerts = [.. Enumerable.Range(0, AlertsShown.MaxShown).Select(i => LargestAlert(i, AlertKind.Failed))];
         var delivery = new Delivery("d", "mail", "", At) { Alerts = [.. alerts.Select(alert => alert.Id)], Title = Text(200), Detail = Text(300) };
         var whole = new AlertsShown { Open = alerts, OpenCount = alerts.Length, Alerts = alerts, Deliveries = [.. Enumerable.Repeat(delivery, 500)] };
         Assert.True(MessageSize.OfMessage(whole) > MessageSize.MaxBytes);
@@ -36,10 +36,10 @@ public sealed class LargeListsSpec
     {
         var book = new AlertState("n1");
         AlertKind[] kinds = [AlertKind.Failed, AlertKind.Lost, AlertKind.Overdue];
-        book.Apply(new AlertEntry { Watches = [.. Enumerable.Range(0, 100).Select(i => new Watch(Name(i), At, [.. kinds.Select(k => Largest(i, k))]))] });
+        book.Apply(new AlertEntry { Watches = [.. Enumerable.Range(0, 100).Select(i => new Watch(Name(i), At, [.. kinds.Select(k => LargestAlert(i, k))]))] });
 
         List<string> saved = [];
-        for (var page = BackupPages.Troubles(book, null); ; page = BackupPages.Troubles(book, page.Next))
+        for (var page = BackupPages.BuildIncidentPage(book, null); ; page = BackupPages.BuildIncidentPage(book, page.Next))
         {
             Assert.InRange(MessageSize.OfMessage(page), 1, MessageSize.MaxBytes);
             saved.AddRange(page.Troubles.Select(watch => watch.Key));
@@ -56,9 +56,9 @@ public sealed class LargeListsSpec
         var grants = new SlotGrants(limits, partitions: 1);
         var waiting = Enumerable.Range(0, 1000).Select(i => new JobSlots(
             JobId.Of(Name(i)), [limits.All.Single().Name], Priority: 0, Taken: i == 0 ? 1 : 0, [new SlotRequest(Attempt(i), At, 1)]));
-        grants.Note(new SlotsNoted(0, Began: 1, 0, [.. waiting]));
+        grants.ApplyReport(new SlotsReported(0, Began: 1, 0, [.. waiting]));
 
-        var shown = grants.Show(new AskQueue(1000), At);
+        var shown = grants.BuildQueueView(new AskQueue(1000), At);
 
         Assert.InRange(MessageSize.OfMessage(shown), 1, MessageSize.MaxBytes);
         Assert.Equal((1, 1000), (shown.Waiting[0].Position, shown.Limits[0].Waiting));
@@ -70,7 +70,7 @@ public sealed class LargeListsSpec
 
     private static AttemptId Attempt(int number) => new(ExecutionId.Scheduled(JobId.Of(Name(number)), At), new string('n', 64), 1);
 
-    private static Alert Largest(int number, AlertKind kind) => new(kind, Name(number), At, Text(500))
+    private static Alert LargestAlert(int number, AlertKind kind) => new(kind, Name(number), At, Text(500))
     {
         Id = $"{number:x18}",
         Labels = ImmutableSortedDictionary<string, string>.Empty.Add("a", Text(1999)),

@@ -24,7 +24,7 @@ public sealed class PartitionEntriesSpec
     [Fact]
     public void A_small_entry_stays_uncompressed_for_the_first_release()
     {
-        var entry = Entry(PartitionEntries.CompressFromEvents - 1);
+        var entry = Entry(PartitionEntries.MinEventsToCompress - 1);
 
         Assert.Equal(entry.ToProto().ToByteArray(), Entries.Write(entry));
     }
@@ -43,7 +43,7 @@ public sealed class PartitionEntriesSpec
     [Fact]
     public void A_compressed_entry_is_rejected_by_the_first_release_or_if_truncated()
     {
-        var bytes = Entries.Write(Entry(PartitionEntries.CompressFromEvents));
+        var bytes = Entries.Write(Entry(PartitionEntries.MinEventsToCompress));
 
         Assert.Throws<InvalidProtocolBufferException>(() => Dcron.Actors.Wire.Proto.PartitionEvents.Parser.ParseFrom(bytes));
         Assert.All([1, 6, bytes.Length - 1], length => Assert.Throws<InvalidDataException>(() => Entries.Read(bytes[..length])));
@@ -52,8 +52,8 @@ public sealed class PartitionEntriesSpec
     [Fact]
     public void A_snapshot_with_many_armed_attempts_is_compressed_and_round_trips()
     {
-        var planned = Entry(3 * PartitionEntries.CompressFromOpen).Events.OfType<JobEvent.ExecutionPlanned>();
-        var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(Armed)], [], []) { Term = 4 };
+        var planned = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress).Events.OfType<JobEvent.ExecutionPlanned>();
+        var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(JobWithArmedAttempts)], [], []) { Term = 4 };
 
         var bytes = Snapshots.Write(snapshot);
 
@@ -64,38 +64,38 @@ public sealed class PartitionEntriesSpec
     [Fact]
     public async Task Compresses_only_after_all_scheduler_nodes_agree_and_the_store_is_upgraded()
     {
-        var entry = Entry(3 * PartitionEntries.CompressFromOpen);
-        var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(Armed)], [], []);
-        var (mark, old) = (new SlowMark(), new HashSet<string> { "scheduler", "name:old" });
+        var entry = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress);
+        var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(JobWithArmedAttempts)], [], []);
+        var (mark, old) = (new BlockingFormatMarker(), new HashSet<string> { "scheduler", "name:old" });
         List<HashSet<string>> members = [["scheduler", "setting:formats-2=on"], ["executor"], old];
         var gate = new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
 
         AssertCompressed(false);
-        Assert.Equal(["old"], gate.HoldersOf(StoreFormat.V2));
+        Assert.Equal(["old"], gate.GetBlockingNodes(StoreFormat.V2));
         members.Remove(old);
         AssertCompressed(false);
         mark.Written.SetResult();
         await Task.Run(
-            () => Assert.True(SpinWait.SpinUntil(() => gate.TryPass(StoreFormat.V2), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
+            () => Assert.True(SpinWait.SpinUntil(() => gate.TryEnable(StoreFormat.V2), TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
         AssertCompressed(true);
         members.Add(old);
         AssertCompressed(false);
 
         void AssertCompressed(bool both) =>
-            Assert.Equal((both, both), (Entries.Write(entry.Through(gate))[0] == 0, Snapshots.Write(snapshot.Through(gate))[0] == 0));
+            Assert.Equal((both, both), (Entries.Write(entry.WithAllowedFormat(gate))[0] == 0, Snapshots.Write(snapshot.WithAllowedFormat(gate))[0] == 0));
     }
 
-    private static JobState Armed(JobEvent.ExecutionPlanned[] planned) => planned
+    private static JobState JobWithArmedAttempts(JobEvent.ExecutionPlanned[] planned) => planned
         .Select(e => e with { Execution = e.Execution with { Job = planned[0].Job }, Attempts = [e.Attempts[0] with { Number = 1 }] })
-        .Aggregate(Created(planned[0].Job), JobState.Apply)!;
+        .Aggregate(NewJobState(planned[0].Job), JobState.Apply)!;
 
-    private static JobState? Created(JobId job) => JobState.Apply(
+    private static JobState? NewJobState(JobId job) => JobState.Apply(
         null, new JobEvent.Put(job, Noon, new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@every 1s", null, job), Work = new NoopWork() }, 1));
 
-    private static PartitionEvents Entry(int events) => new([.. Enumerable.Range(0, events).SelectMany(Fire).Take(events)]) { OwesEnds = true };
+    private static PartitionEvents Entry(int events) => new([.. Enumerable.Range(0, events).SelectMany(ExecutionEvents).Take(events)]) { NeedsNotification = true };
 
     // Consecutive executions differ in as many fields as possible.
-    private static JobEvent[] Fire(int i)
+    private static JobEvent[] ExecutionEvents(int i)
     {
         var (job, at, outcome) = (JobId.Of($"j{i}"), Noon.AddMilliseconds(i), i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded);
         var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 5), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
@@ -107,7 +107,7 @@ public sealed class PartitionEntriesSpec
         ];
     }
 
-    private sealed class SlowMark : IFormatMark
+    private sealed class BlockingFormatMarker : IFormatMark
     {
         public TaskCompletionSource Written { get; } = new();
 

@@ -15,12 +15,12 @@ internal static partial class Samples
     private static AccessToken EndedSession =>
         new("t2", TokenUse.Web, "cd34", Deployer, "deploy", At, Noon) { Parent = "t1", LastUsedAt = At, RevokedAt = Noon };
 
-    private static ImmutableArray<(string Name, object Value)> Accesses =>
+    private static ImmutableArray<(string Name, object Value)> AccessSamples =>
     [
         ("aob", new OnBehalf(Deployer, new JobCommand.Pause(Backup, "the disk is full"))),
         ("ate", new TokenEntry([FirstToken, EndedSession], ["t9"])),
         ("atc", new TokenCommand.Create(Deployer, "t3", "ef56", new TokenRequest("ci", Role.Operator, [new("team", "web")], TimeSpan.FromDays(30)))),
-        ("atc.ever", new TokenCommand.Create(Caller.Anybody, "t3", "ef56", new TokenRequest("ci", Role.Viewer, [], null))),
+        ("atc.ever", new TokenCommand.Create(Caller.Anonymous, "t3", "ef56", new TokenRequest("ci", Role.Viewer, [], null))),
         ("atb", new TokenCommand.Begin(Deployer, "t2", "cd34", TokenUse.Cli)),
         ("ato", new TokenCommand.Adopt("t0", "ab12")),
         ("atr", new TokenCommand.Revoke(Deployer, "ci")),

@@ -6,11 +6,11 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static Alert Alerted => new(AlertKind.Recovered, "backup", At, "after 5m")
+    private static Alert RecoveredAlert => new(AlertKind.Recovered, "backup", At, "after 5m")
     {
         Id = "0660f1a2b3c4d5ab12",
         Was = [AlertKind.Failed, AlertKind.Lost],
-        Labels = Full.Labels,
+        Labels = FullJob.Labels,
         Owner = new Owner("Ops", "ops@example.org"),
         Execution = "backup.20261124T120000Z",
         Node = "node-1",
@@ -18,9 +18,9 @@ internal static partial class Samples
         Downstream = ["report"],
     };
 
-    private static Delivery Mailed => new("0660f1a2b3c4d6ab12", "mail", "ops@example.org", Noon)
+    private static Delivery MailDelivery => new("0660f1a2b3c4d6ab12", "mail", "ops@example.org", Noon)
     {
-        Alerts = [Alerted.Id],
+        Alerts = [RecoveredAlert.Id],
         Omitted = 2,
         Title = "backup works again",
         State = DeliveryState.Sending,
@@ -31,7 +31,7 @@ internal static partial class Samples
         IsTest = true,
     };
 
-    private static Alert Acknowledged => Alerted with
+    private static Alert AcknowledgedAlert => RecoveredAlert with
     {
         Description = "Copies the database",
         Runbook = "https://wiki.example.org/backup",
@@ -40,7 +40,7 @@ internal static partial class Samples
         ClearedAt = Noon,
     };
 
-    private static Silence Silenced => new("3f9a1c7e52d0", At, Noon, "ada", "migration")
+    private static Silence MigrationSilence => new("3f9a1c7e52d0", At, Noon, "ada", "migration")
     {
         Jobs = ["backup-*"],
         Labels = [new JobLabel("team", "web")],
@@ -48,32 +48,32 @@ internal static partial class Samples
         Kinds = [AlertKind.Failed, AlertKind.Stalled],
     };
 
-    private static (string, object)[] OfAlerts() =>
+    private static (string, object)[] AlertSamples() =>
     [
-        ("ale", new AlertEntry { Watches = [new("backup", At, [Alerted])], Forgotten = ["node/a"], Alerts = [Alerted], Deliveries = [Mailed], Floor = Noon }),
-        ("ale.plain", new AlertEntry { Deliveries = [new Delivery(Mailed.Id, "morning", "", Noon)] }),
-        ("alq", new ShowAlerts([new JobLabel("team", "web")], "backup", Alerted.Id, 20)),
-        ("alt", new TestAlert("mail", "backup", Alerted.Labels, Alerted.Owner)),
-        ("alr", new RecordAlerts([Alerted], [Mailed])),
+        ("ale", new AlertEntry { Watches = [new("backup", At, [RecoveredAlert])], Forgotten = ["node/a"], Alerts = [RecoveredAlert], Deliveries = [MailDelivery], Floor = Noon }),
+        ("ale.plain", new AlertEntry { Deliveries = [new Delivery(MailDelivery.Id, "morning", "", Noon)] }),
+        ("alq", new ShowAlerts([new JobLabel("team", "web")], "backup", RecoveredAlert.Id, 20)),
+        ("alt", new TestAlert("mail", "backup", RecoveredAlert.Labels, RecoveredAlert.Owner)),
+        ("alr", new RecordAlerts([RecoveredAlert], [MailDelivery])),
         ("als", new AlertsShown
         {
-            Channels = [new("m", "email", "all")], Open = [Alerted], OpenCount = 7, Alerts = [Alerted], More = true, Deliveries = [Mailed],
+            Channels = [new("m", "email", "all")], Open = [RecoveredAlert], OpenCount = 7, Alerts = [RecoveredAlert], More = true, Deliveries = [MailDelivery],
         }),
         ("ale.silenced", new AlertEntry
         {
-            Watches = [new("backup", At, [Acknowledged]) { Notices = [new Notice("mail", AlertKind.Stalled, At)] }],
-            Deliveries = [Mailed with { IsReminder = true, RetryAt = At }],
-            Silences = [Silenced],
+            Watches = [new("backup", At, [AcknowledgedAlert]) { Notices = [new Notice("mail", AlertKind.Stalled, At)] }],
+            Deliveries = [MailDelivery with { IsReminder = true, RetryAt = At }],
+            Silences = [MigrationSilence],
         }),
         ("alq.search", new ShowAlerts([], "", "", 20) { Search = "disk" }),
-        ("als.silenced", new AlertsShown { Open = [Acknowledged with { SilencedUntil = Noon }], Silences = [Silenced], SupportsSilences = true }),
+        ("als.silenced", new AlertsShown { Open = [AcknowledgedAlert with { SilencedUntil = Noon }], Silences = [MigrationSilence], SupportsSilences = true }),
         ("alk", new AcknowledgeAlerts([new JobLabel("team", "web")], "node-1", true, new Acknowledgement(At, "ada", "looking"))),
         ("alk.removed", new AcknowledgeAlerts([], "backup", false, null)),
-        ("sia", new AddSilence(Silenced)),
-        ("sia.limited", new AddSilence(Silenced with { Subject = "token:1" }) { Scope = [new JobLabel("team", "web")] }),
+        ("sia", new AddSilence(MigrationSilence)),
+        ("sia.limited", new AddSilence(MigrationSilence with { Subject = "token:1" }) { Scope = [new JobLabel("team", "web")] }),
         ("ado", new DeleteAlertOutput("backup", "backup.20261124T120000Z")),
-        ("alt.watched", new TestAlert("", "backup-fz57zas674ka", Alerted.Labels, Alerted.Owner) { ShortName = "backup" }),
-        ("sir", new RemoveSilence([new JobLabel("team", "web")], Silenced.Id)),
+        ("alt.watched", new TestAlert("", "backup-fz57zas674ka", RecoveredAlert.Labels, RecoveredAlert.Owner) { ShortName = "backup" }),
+        ("sir", new RemoveSilence([new JobLabel("team", "web")], MigrationSilence.Id)),
         ("vj.alerts", View with
         {
             Alerts = [new JobAlert("too-long", At, "slow")],

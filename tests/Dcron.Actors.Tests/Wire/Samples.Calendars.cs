@@ -29,7 +29,7 @@ internal static partial class Samples
         Blackout = new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "ops")),
     };
 
-    private static ImmutableArray<(string Name, object Value)> Calendars =>
+    private static ImmutableArray<(string Name, object Value)> CalendarSamples =>
     [
         ("jd.calendars", Plain with { Calendars = [Holidays.Name, Freeze.Name], OnExcluded = OnExcluded.Next, IgnoreBlackouts = true, Jitter = TimeSpan.FromMinutes(5) }),
         ("pe.calendars", new PartitionEvents([new JobEvent.CalendarsChanged(Backup, At)])),
@@ -47,6 +47,6 @@ internal static partial class Samples
         ("kg", new CalendarFound(Holidays)),
         ("kg.none", new CalendarFound(null)),
         ("kl", new ListCalendars()),
-        ("km", new CalendarsListed([CalendarSummary.Of(Holidays), CalendarSummary.Of(Freeze)])),
+        ("km", new CalendarsListed([CalendarSummary.FromDefinition(Holidays), CalendarSummary.FromDefinition(Freeze)])),
     ];
 }

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static (string, object)[] OfChanges()
+    private static (string, object)[] ChangeSamples()
     {
         var caller = new Caller(CallerKind.Token, "deploy", Role.Editor, [new JobLabel("team", "web")]) { Subject = "Person:ada" };
         var header = new ChangeHeader("4f1d09ab37", caller, "ada", At, "Edit timeout of 2 jobs");

@@ -7,7 +7,7 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static ImmutableArray<(string Name, object Value)> Searches =>
+    private static ImmutableArray<(string Name, object Value)> SearchSamples =>
     [
         ("xs", new SearchExecutions(new ExecutionQuery { Job = Backup, Node = "node-1", Outcomes = [Outcome.Failed, Outcome.Lost], Trigger = Trigger.Manual, From = At, To = Noon }, "backup.20261124T120000Z", 50)),
         ("xs.output", new SearchExecutions(new ExecutionQuery { Output = "vat" }, null, 50)),

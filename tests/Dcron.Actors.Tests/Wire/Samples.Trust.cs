@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Wire;
 
 internal static partial class Samples
 {
-    private static (string, object)[] OfTrust()
+    private static (string, object)[] TrustSamples()
     {
         var node = new TrustedNode("node-1", "key", ["scheduler", "api"], "host1:4053", "host1:8080");
         var next = new NextAuthority("next", ImmutableSortedDictionary<string, string>.Empty.Add("key", "sealed"), Signs: true);

@@ -25,10 +25,10 @@ internal static partial class Samples
     private static readonly Incarnation Process = new(unchecked((long)0xfedc_ba98_7654_3210));
     private static readonly ExecutionId Scheduled = ExecutionId.Scheduled(Backup, Noon);
     private static readonly ExecutionId Manual = new(Backup, Noon.AddSeconds(3), "m4f1d09ab");
-    private static readonly AttemptId First = new(Scheduled, "node-1", 1);
-    private static readonly AttemptId Second = new(Manual, "node-2", 2);
-    private static readonly AttemptResult Ended = new(Outcome.Failed, -1, "exit code -1", Noon.AddMilliseconds(2), Noon.AddMilliseconds(1502));
-    private static readonly AttemptResult Lost = new(Outcome.Lost, null, "node-1 left", null, Noon.AddMinutes(1));
+    private static readonly AttemptId FirstAttempt = new(Scheduled, "node-1", 1);
+    private static readonly AttemptId SecondAttempt = new(Manual, "node-2", 2);
+    private static readonly AttemptResult FailedResult = new(Outcome.Failed, -1, "exit code -1", Noon.AddMilliseconds(2), Noon.AddMilliseconds(1502));
+    private static readonly AttemptResult LostResult = new(Outcome.Lost, null, "node-1 left", null, Noon.AddMinutes(1));
 
     private static readonly JobDefinition Plain = new()
     {
@@ -37,7 +37,7 @@ internal static partial class Samples
         Work = new ShellWork { Command = "tar cz /etc" },
     };
 
-    private static readonly JobDefinition Full = new()
+    private static readonly JobDefinition FullJob = new()
     {
         Name = Café,
         Description = "Asks, and says \"ça va\"",
@@ -67,7 +67,7 @@ internal static partial class Samples
         History = new HistoryPolicy(7, null),
     };
 
-    private static readonly JobDefinition Arguments = Plain with
+    private static readonly JobDefinition ArgumentsJob = Plain with
     {
         Work = new ShellWork
         {
@@ -81,19 +81,19 @@ internal static partial class Samples
         Target = new Target(ImmutableSortedDictionary<string, string>.Empty, 3),
     };
 
-    private static readonly PlannedAttempt Planned = new("node-1", Process, 1, Noon);
-    private static readonly AttemptRecord Record = new(First, Trigger.Schedule, 4, Ended, "out\nerr\n", 12, HistoryPolicy.Default);
-    private static readonly AttemptRecord NeverRan = new(Second, Trigger.Manual, 4, Lost, "", 0, new HistoryPolicy(5, null));
+    private static readonly PlannedAttempt FirstPlan = new("node-1", Process, 1, Noon);
+    private static readonly AttemptRecord Record = new(FirstAttempt, Trigger.Schedule, 4, FailedResult, "out\nerr\n", 12, HistoryPolicy.Default);
+    private static readonly AttemptRecord LostRecord = new(SecondAttempt, Trigger.Manual, 4, LostResult, "", 0, new HistoryPolicy(5, null));
     private static readonly SkipRecord Skip = new(Backup, Noon, Noon.AddHours(5), "paused", "@hourly", null, Noon.AddHours(6));
     private static readonly SkipRecord SkipInZone = Skip with { TimeZone = "Asia/Tokyo" };
-    private static readonly RecordedExecution Recorded = new(Scheduled, [Record, Record with { Id = new AttemptId(Scheduled, "node-1", 2) }]);
-    private static readonly LastOutcome Last = new(Manual, Outcome.Succeeded, "", Noon.AddSeconds(4));
+    private static readonly RecordedExecution RetriedExecution = new(Scheduled, [Record, Record with { Id = new AttemptId(Scheduled, "node-1", 2) }]);
+    private static readonly LastOutcome LastSuccess = new(Manual, Outcome.Succeeded, "", Noon.AddSeconds(4));
 
     private static readonly RunOverrides Overrides = new(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full", ""]);
 
-    private static readonly JobState Fresh = new() { Definition = Arguments, Revision = 1, CreatedAt = At, UpdatedAt = At, Cursor = At };
+    private static readonly JobState NewJobState = new() { Definition = ArgumentsJob, Revision = 1, CreatedAt = At, UpdatedAt = At, Cursor = At };
 
-    private static readonly JobState Busy = new()
+    private static readonly JobState BusyJobState = new()
     {
         Definition = Plain,
         Revision = 9,
@@ -107,26 +107,26 @@ internal static partial class Samples
         [
             new OpenExecution(Scheduled, Trigger.CatchUp, 8,
             [
-                new OpenAttempt(First, Process, Noon, AttemptPhase.Ended, Ended),
+                new OpenAttempt(FirstAttempt, Process, Noon, AttemptPhase.Ended, FailedResult),
                 new OpenAttempt(new AttemptId(Scheduled, "node-1", 2), new Incarnation(7), Noon.AddSeconds(10), AttemptPhase.Armed, null),
             ]),
         ],
-        Last = [Last],
+        Last = [LastSuccess],
     };
 
     private static readonly JobView View = new(Plain, 2, At, At, null, Noon, [Noon, Noon.AddDays(1)],
         [
             new ExecutionView(Scheduled, Trigger.Schedule, 4,
             [
-                new AttemptView(First, AttemptState.Armed, Noon, null, null),
-                new AttemptView(Second, AttemptState.Ended, Noon, Noon, Ended),
+                new AttemptView(FirstAttempt, AttemptState.Armed, Noon, null, null),
+                new AttemptView(SecondAttempt, AttemptState.Ended, Noon, Noon, FailedResult),
             ]),
         ],
-        [Last]);
+        [LastSuccess]);
 
-    private static readonly JobView PausedView = new(Full, 3, At, At, new Pause(At, ""), Noon, [], [], []);
+    private static readonly JobView PausedView = new(FullJob, 3, At, At, new Pause(At, ""), Noon, [], [], []);
 
-    private static readonly ExecutionView Shown = new(Manual, Trigger.Manual, 2,
+    private static readonly ExecutionView TimedOutExecution = new(Manual, Trigger.Manual, 2,
     [
         new AttemptView(
             new AttemptId(Manual, "node-1", 1), AttemptState.Ended, Noon, Noon, new AttemptResult(Outcome.TimedOut, 137, "killed", Noon, Noon.AddSeconds(1)))
@@ -144,63 +144,63 @@ internal static partial class Samples
     private static readonly NodeView Node = new("node-1", "127.0.0.1:4053", ["executor", "scheduler"],
         ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), "up", 1, 2, 3, TimeSpan.FromMilliseconds(-17));
 
-    private static readonly NodeView Stranger = new("node-2", "127.0.0.1:4054", [], ImmutableSortedDictionary<string, string>.Empty, "joining", null, null, null, null);
+    private static readonly NodeView JoiningNode = new("node-2", "127.0.0.1:4054", [], ImmutableSortedDictionary<string, string>.Empty, "joining", null, null, null, null);
 
-    private static readonly EarlierDefinition Earlier = new(3, At, [.. "{}"u8]);
-    private static readonly TrackRecord Track = new(
-        new Counters(0, 1, null, At), [new LastOutcome(ExecutionId.Scheduled(Backup, Noon), Outcome.Failed, "full", At)], RecentOutcomes.Of([Outcome.Failed]));
-    private static readonly DeletedJob Gone = new(Backup, At, new Pause(At, "it deletes too much") { By = "ada" }, [Earlier]);
+    private static readonly EarlierDefinition EarlierRevision = new(3, At, [.. "{}"u8]);
+    private static readonly TrackRecord FailedTrackRecord = new(
+        new Counters(0, 1, null, At), [new LastOutcome(ExecutionId.Scheduled(Backup, Noon), Outcome.Failed, "full", At)], RecentOutcomes.FromOutcomes([Outcome.Failed]));
+    private static readonly DeletedJob TrashedJob = new(Backup, At, new Pause(At, "it deletes too much") { By = "ada" }, [EarlierRevision]);
 
     public static readonly ImmutableArray<(string Name, object Value)> All =
     [
         ("pe", new PartitionEvents(
         [
-            new JobEvent.Put(Café, At, Full, 1),
-            new JobEvent.Put(Backup, At, Arguments, 2),
+            new JobEvent.Put(Café, At, FullJob, 1),
+            new JobEvent.Put(Backup, At, ArgumentsJob, 2),
             new JobEvent.Paused(Backup, At, "on holiday"),
             new JobEvent.Resumed(Backup, At),
-            new JobEvent.ExecutionPlanned(Backup, At, Scheduled, Trigger.Schedule, [Planned, Planned with { Node = "node-2", On = new Incarnation(7) }]),
+            new JobEvent.ExecutionPlanned(Backup, At, Scheduled, Trigger.Schedule, [FirstPlan, FirstPlan with { Node = "node-2", On = new Incarnation(7) }]),
             new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Manual, []),
-            new JobEvent.AttemptPlanned(Backup, At, Scheduled, Planned with { Number = 2 }),
-            new JobEvent.AttemptMoved(Backup, At, First, Planned),
-            new JobEvent.AttemptMoved(Backup, At, Second, null),
+            new JobEvent.AttemptPlanned(Backup, At, Scheduled, FirstPlan with { Number = 2 }),
+            new JobEvent.AttemptMoved(Backup, At, FirstAttempt, FirstPlan),
+            new JobEvent.AttemptMoved(Backup, At, SecondAttempt, null),
             new JobEvent.DueTimesSkipped(Backup, At, Noon, Noon.AddHours(1), "overlap"),
-            new JobEvent.AttemptsRevoked(Backup, At, [First, Second], "edited"),
-            new JobEvent.AttemptDisarmed(Backup, At, First),
-            new JobEvent.RevocationRefused(Backup, At, Second),
-            new JobEvent.AttemptFinished(Backup, At, First, Ended),
+            new JobEvent.AttemptsRevoked(Backup, At, [FirstAttempt, SecondAttempt], "edited"),
+            new JobEvent.AttemptDisarmed(Backup, At, FirstAttempt),
+            new JobEvent.RevocationRefused(Backup, At, SecondAttempt),
+            new JobEvent.AttemptFinished(Backup, At, FirstAttempt, FailedResult),
             new JobEvent.ExecutionEnded(Backup, At, Scheduled, Outcome.Cancelled, "edited"),
             new JobEvent.Deleted(Backup, At),
         ])),
-        .. Limits, .. Whys, .. Searches, .. Projections,
-        .. Calendars,
-        .. Followed,
-        .. OfAudit(),
-        .. OfAlerts(),
-        .. OfChannels(),
-        .. OfBackups(),
-        .. OfTrust(),
-        .. OfChanges(),
-        .. Accesses,
-        .. Operations,
-        .. Memberships,
-        .. OfLinks,
+        .. LimitSamples, .. DiagnosticSamples, .. SearchSamples, .. ReadModelSamples,
+        .. CalendarSamples,
+        .. DependencySamples,
+        .. AuditSamples(),
+        .. AlertSamples(),
+        .. ChannelSamples(),
+        .. BackupSamples(),
+        .. TrustSamples(),
+        .. ChangeSamples(),
+        .. AccessSamples,
+        .. OperationSamples,
+        .. MembershipSamples,
+        .. LinkSamples,
         ("pe.empty", new PartitionEvents([])),
-        .. Outputs,
-        .. OfThirdRelease(),
-        ("pe.restored", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Earlier = [Earlier] }])),
-        ("pe.record", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Record = Track }])),
-        ("ps.trash", new PartitionSnapshot([], [], []) { Deleted = [Gone with { Record = Track, KeptFor = TimeSpan.FromDays(30) }] }),
-        ("ps.deleted", new PartitionSnapshot([], [], []) { Deleted = [Gone] }),
-        ("ps.ended", new PartitionSnapshot([], [], []) { Ended = [new EndedExecution(Busy.Open[0], At)] }),
-        ("ps", new PartitionSnapshot([Busy, Fresh], [Record, NeverRan], [Skip, SkipInZone])),
+        .. OutputSamples,
+        .. ThirdReleaseSamples(),
+        ("pe.restored", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Earlier = [EarlierRevision] }])),
+        ("pe.record", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Record = FailedTrackRecord }])),
+        ("ps.trash", new PartitionSnapshot([], [], []) { Deleted = [TrashedJob with { Record = FailedTrackRecord, KeptFor = TimeSpan.FromDays(30) }] }),
+        ("ps.deleted", new PartitionSnapshot([], [], []) { Deleted = [TrashedJob] }),
+        ("ps.ended", new PartitionSnapshot([], [], []) { Ended = [new EndedExecution(BusyJobState.Open[0], At)] }),
+        ("ps", new PartitionSnapshot([BusyJobState, NewJobState], [Record, LostRecord], [Skip, SkipInZone])),
         ("te", new TermEntered(3)),
         ("tb", new TermBegan(3, "node-1", At)),
         ("cc", new ClusterCreated(8, At)),
         ("ss", new SchedulerSnapshot(8, 3, "node-1", At)),
-        ("js", Busy),
-        ("jd", Full),
-        ("js.tally", Busy with { Counters = new Counters(7, 2, Noon, null) }),
+        ("js", BusyJobState),
+        ("jd", FullJob),
+        ("js.tally", BusyJobState with { Counters = new Counters(7, 2, Noon, null) }),
         ("jd.noop", Plain with { Work = new NoopWork() }),
         ("jd.connector", Plain with { Work = new ConnectorWork { Connector = ConnectorKind.Nats }.With("url", "nats://bus").With("subject", "pay") }),
         ("jd.foreign", Plain with
@@ -212,9 +212,9 @@ internal static partial class Samples
         ("pe.kill", new PartitionEvents(
         [
             new JobEvent.ExecutionKilled(Backup, At, Manual, "killed by ada"),
-            new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Manual, [Planned]) { Forced = true, Overrides = Overrides },
+            new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Manual, [FirstPlan]) { Forced = true, Overrides = Overrides },
         ])),
-        ("js.runs", Fresh with
+        ("js.runs", NewJobState with
         {
             Open = [new OpenExecution(Manual, Trigger.Manual, 1, []) { KillReason = "killed", Forced = true, Overrides = Overrides }],
             RecentRuns = [new RecentRun(Manual, -5)],
@@ -224,57 +224,57 @@ internal static partial class Samples
         ("jd.any", Plain with { Work = new HttpWork { Url = "https://example.org", AnyStatus = true } }),
 
         ("he", new Hello(3, Process)),
-        ("lr", new LedgerReport(3, Process, 2, [new LedgerEntry(First, LedgerPhase.Armed, null), new LedgerEntry(Second, LedgerPhase.Finished, Noon)])),
+        ("lr", new LedgerReport(3, Process, 2, [new LedgerEntry(FirstAttempt, LedgerPhase.Armed, null), new LedgerEntry(SecondAttempt, LedgerPhase.Finished, Noon)])),
         ("cw", new PortRefused(Process, new Incarnation(7), null)),
-        ("sb", new SchedulerBeat(3, "node-1", At, ["partition 2"], [new ExpectedDue(First.Execution.Job, Noon, "0 12 * * *", null), new ExpectedDue(First.Execution.Job, Noon, "0 12 * * *", "Europe/Berlin")])),
+        ("sb", new SchedulerBeat(3, "node-1", At, ["partition 2"], [new ExpectedDue(FirstAttempt.Execution.Job, Noon, "0 12 * * *", null), new ExpectedDue(FirstAttempt.Execution.Job, Noon, "0 12 * * *", "Europe/Berlin")])),
         ("ub.silent", new UpdateBatch([new Update.SchedulerSilent(At, 3, "node-1", "scheduler", 12)])),
         ("cw.stopped", new PortRefused(Process, new Incarnation(7), Noon)),
         ("he.session", new Hello(3, Process, 638_000_000_000_000_000)),
-        ("lr.predecessors", new LedgerReport(3, Process, 2, [new LedgerEntry(First, LedgerPhase.Running, Noon)]) { Predecessors = [new Incarnation(7)] }),
-        ("lr.part", new LedgerReport(3, Process, 2, [new LedgerEntry(First, LedgerPhase.Running, Noon)], 638_000_000_000_000_000, 2, true)),
+        ("lr.predecessors", new LedgerReport(3, Process, 2, [new LedgerEntry(FirstAttempt, LedgerPhase.Running, Noon)]) { Predecessors = [new Incarnation(7)] }),
+        ("lr.part", new LedgerReport(3, Process, 2, [new LedgerEntry(FirstAttempt, LedgerPhase.Running, Noon)], 638_000_000_000_000_000, 2, true)),
         ("ob.overlap", new OrderBatch(3, Process, 14,
         [
-            new Order.Arm(new ArmedAttempt(First, Noon, Trigger.Schedule, 4, Arguments.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Overlap = OverlapPolicy.Queue, RetryPossible = true }),
+            new Order.Arm(new ArmedAttempt(FirstAttempt, Noon, Trigger.Schedule, 4, ArgumentsJob.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Overlap = OverlapPolicy.Queue, RetryPossible = true }),
         ])),
-        ("ob.revocation", new OrderBatch(3, Process, 13, [new Order.Disarm(First, 638_000_000_000_000_001)])),
-        ("rb.revocation", new ReportBatch(3, Process, [new Report.Disarmed(First, 638_000_000_000_000_001)])),
-        ("js.remade", Busy with { Deleted = false, EndedAhead = [Noon.AddSeconds(5)], Open = [Busy.Open[0] with { Withdrawn = true }] }),
+        ("ob.revocation", new OrderBatch(3, Process, 13, [new Order.Disarm(FirstAttempt, 638_000_000_000_000_001)])),
+        ("rb.revocation", new ReportBatch(3, Process, [new Report.Disarmed(FirstAttempt, 638_000_000_000_000_001)])),
+        ("js.remade", BusyJobState with { Deleted = false, EndedAhead = [Noon.AddSeconds(5)], Open = [BusyJobState.Open[0] with { Withdrawn = true }] }),
         ("ob", new OrderBatch(3, Process, 12,
         [
-            new Order.Arm(new ArmedAttempt(First, Noon, Trigger.Schedule, 4, Full.Work, TimeSpan.FromSeconds(90), TimeSpan.FromSeconds(10), HistoryPolicy.Default)),
-            new Order.Arm(new ArmedAttempt(Second, Noon, Trigger.Manual, 4, Arguments.Work, null, TimeSpan.Zero, new HistoryPolicy(1, null))),
-            new Order.Disarm(First, 0),
-            new Order.Kill(Second, "deleted"),
-            new Order.Acknowledge(First),
+            new Order.Arm(new ArmedAttempt(FirstAttempt, Noon, Trigger.Schedule, 4, FullJob.Work, TimeSpan.FromSeconds(90), TimeSpan.FromSeconds(10), HistoryPolicy.Default)),
+            new Order.Arm(new ArmedAttempt(SecondAttempt, Noon, Trigger.Manual, 4, ArgumentsJob.Work, null, TimeSpan.Zero, new HistoryPolicy(1, null))),
+            new Order.Disarm(FirstAttempt, 0),
+            new Order.Kill(SecondAttempt, "deleted"),
+            new Order.Acknowledge(FirstAttempt),
         ])),
         ("ot", new OrdersTaken(3, Process, 12)),
         ("rb", new ReportBatch(3, Process,
         [
-            new Report.Started(First, Noon.AddMilliseconds(2)),
-            new Report.Finished(First, Ended),
-            new Report.Disarmed(Second, 0),
-            new Report.DisarmRefused(First),
+            new Report.Started(FirstAttempt, Noon.AddMilliseconds(2)),
+            new Report.Finished(FirstAttempt, FailedResult),
+            new Report.Disarmed(SecondAttempt, 0),
+            new Report.DisarmRefused(FirstAttempt),
         ])),
         ("dn", new DrainNotice(3, Process)),
         ("pr", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3)),
         ("pu", new Pulse(3, Process, 123_456_789)),
 
-        ("ra", new RecordAttempts(Process, 5, [Record, NeverRan])),
+        ("ra", new RecordAttempts(Process, 5, [Record, LostRecord])),
         ("ar", new AttemptsRecorded(Process, 5)),
-        ("rs", new RecordFromScheduler(6, [NeverRan], [Skip])),
+        ("rs", new RecordFromScheduler(6, [LostRecord], [Skip])),
         ("sr", new SchedulerRecorded(6)),
         ("rat", Record),
         ("rsk", SkipInZone),
         ("rsk.suffix", Skip with { Suffix = "m4f1" }),
         ("le", new ListExecutions(Backup, "2026", 100)),
         ("le.first", new ListExecutions(Backup, null, 100)),
-        ("el", new ExecutionsListed(new Page<RecordedExecution>([Recorded], "next"))),
+        ("el", new ExecutionsListed(new Page<RecordedExecution>([RetriedExecution], "next"))),
         ("el.last", new ExecutionsListed(new Page<RecordedExecution>([], null))),
         ("fe", new FindExecution(Manual)),
-        ("ef", new ExecutionFound(Recorded)),
+        ("ef", new ExecutionFound(RetriedExecution)),
         ("ef.none", new ExecutionFound(null)),
         ("rr", new ReadRange(Backup, At, Noon)),
-        ("rd", new RangeRead(new RecordedRange([Recorded], [Skip]))),
+        ("rd", new RangeRead(new RecordedRange([RetriedExecution], [Skip]))),
         ("rd.trimmed", new RangeRead(new RecordedRange([], [], At))),
         ("hf", new HistoryFailed("the disk is full")),
         ("hha", AskHistoryHealth.Instance),
@@ -282,7 +282,7 @@ internal static partial class Samples
         ("hhh.well", new HistoryHealth(null, null, 0, 0)),
         ("hf.much", new HistoryFailed("ask for a shorter time") { TooMuch = true }),
 
-        ("cp", new JobCommand.Put(Full)),
+        ("cp", new JobCommand.Put(FullJob)),
         ("cd", new JobCommand.Delete(Backup)),
         ("ch", new JobCommand.Pause(Backup, "on holiday")),
         ("cr", new JobCommand.Resume(Backup)),
@@ -300,10 +300,10 @@ internal static partial class Samples
         ("jf", new JobFound(View)),
         ("jf.none", new JobFound(null)),
         ("fj.deleted", new FindJob(Backup) { WithDeleted = true }),
-        ("jf.deleted", new JobFound(null) { Deleted = Gone }),
+        ("jf.deleted", new JobFound(null) { Deleted = TrashedJob }),
         ("lj.deleted", new ListJobs(null, 0) { Deleted = true }),
-        ("jl.deleted", new JobsListed([], false) { Deleted = [Gone] }),
-        ("cp.restored", new JobCommand.Put(Full) { Paused = Gone.Pause, Restores = Gone }),
+        ("jl.deleted", new JobsListed([], false) { Deleted = [TrashedJob] }),
+        ("cp.restored", new JobCommand.Put(FullJob) { Paused = TrashedJob.Pause, Restores = TrashedJob }),
         ("fj.runs", new FindJob(Backup) { WithRuns = true }),
         ("jf.runs", new JobFound(null) { Left = View.Open, Closed = View.Open }),
         ("lj", new ListJobs(Backup, 100)),
@@ -323,19 +323,19 @@ internal static partial class Samples
         ("sn.down", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8, PartitionsDown: 2)),
         ("sn", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8)),
         ("an", new AskNodes()),
-        ("ns", new NodesShown([Node, Stranger])),
+        ("ns", new NodesShown([Node, JoiningNode])),
         ("vjp", new Page<JobView>([View], "backup")),
         ("vj", PausedView),
         ("vj.fault", View with { Fault = "it cannot be decided" }),
         ("vj.tally", View with { Counters = new Counters(1, 1, Noon, Noon.AddSeconds(1)) }),
-        ("vx", Shown),
-        ("vx.forced", Shown with { Request = new RunRequest(true, Overrides) }),
-        ("vx.open", Shown with { Outcome = null, Reason = "", Attempts = [] }),
+        ("vx", TimedOutExecution),
+        ("vx.forced", TimedOutExecution with { Request = new RunRequest(true, Overrides) }),
+        ("vx.open", TimedOutExecution with { Outcome = null, Reason = "", Attempts = [] }),
         ("va", new AccountingEntry(Noon, "Succeeded", "", "node-1", Scheduled)),
         ("va.none", new AccountingEntry(Noon, "Skipped", "paused", null, null)),
         ("va.suffix", new AccountingEntry(Noon, "Skipped", "overlap", null, null) { Suffix = "m4f1" }),
         ("vn", Node),
         ("vc.down", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, [Node]) { PartitionsDown = 2 }),
-        ("vc", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, [Node, Stranger])),
+        ("vc", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, [Node, JoiningNode])),
     ];
 }

@@ -16,9 +16,9 @@ public sealed class StallWireSpec
         var shown = new SchedulerShown("n1", "127.0.0.1:4053", 3, At, 8);
         var stalled = shown with { Stalls = [new Stall("n2", "a-later-cause", At, "detail", [JobId.Of("hung")])] };
 
-        Assert.Null(Copy(shown).Stalls);
-        Assert.Empty(Copy(shown with { Stalls = [] }).Stalls!.Value);
-        Assert.Equal(Shape.Of(stalled.Stalls.Value[0]), Shape.Of(Assert.Single(Copy(stalled).Stalls!.Value)));
+        Assert.Null(RoundTrip(shown).Stalls);
+        Assert.Empty(RoundTrip(shown with { Stalls = [] }).Stalls!.Value);
+        Assert.Equal(Shape.Describe(stalled.Stalls.Value[0]), Shape.Describe(Assert.Single(RoundTrip(stalled).Stalls!.Value)));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class StallWireSpec
         var stored = Actors.Wire.Proto.AlertEntry.Parser.ParseFrom(WireTable.ByType[typeof(AlertEntry)].Write(entry));
 
         Assert.All(stored.Alerts.SelectMany(alert => alert.Was.Append(alert.Kind)), kind => Assert.InRange(kind, 1, (int)AlertKind.Test));
-        Assert.Equal(Shape.Of(entry), Shape.Of(Copy(entry)));
+        Assert.Equal(Shape.Describe(entry), Shape.Describe(RoundTrip(entry)));
     }
 
     [Fact]
@@ -49,9 +49,9 @@ public sealed class StallWireSpec
         var job = Samples.All.Select(sample => sample.Value).OfType<JobFound>().First(shown => shown.Job is not null);
         var shown = job with { Job = job.Job! with { Problem = new(MissReason.Hung, "it hangs") { Since = At } } };
 
-        Assert.Equal(shown.Job.Problem, Copy(shown).Job!.Problem);
+        Assert.Equal(shown.Job.Problem, RoundTrip(shown).Job!.Problem);
     }
 
-    private static T Copy<T>(T value)
+    private static T RoundTrip<T>(T value)
         where T : notnull => (T)WireTable.ByType[typeof(T)].Read(WireTable.ByType[typeof(T)].Write(value));
 }

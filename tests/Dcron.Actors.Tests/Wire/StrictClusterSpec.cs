@@ -17,7 +17,7 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
     public async Task Clustering_pubsub_and_singleton_handover_work_with_strict_serialization()
     {
         var proxy = await JoinAsync();
-        await AskUntilAsync(proxy, first);
+        await WaitForSingletonOnAsync(proxy, first);
         await PublishAcrossAsync();
 
         // Leaving hands the singleton over, and notifies the watchers of the leaving node's actors.
@@ -25,7 +25,7 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
         Watch(remote);
         await CoordinatedShutdown.Get(first).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
         await FishForMessageAsync<Terminated>(gone => gone.ActorRef.Equals(remote), Patience);
-        await AskUntilAsync(proxy, Sys);
+        await WaitForSingletonOnAsync(proxy, Sys);
     }
 
     protected override void AfterAll()
@@ -36,16 +36,16 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
 
     private async Task<IActorRef> JoinAsync()
     {
-        using var patience = new CancellationTokenSource(Patience);
+        using var timeout = new CancellationTokenSource(Patience);
         var seed = Cluster.Get(first).SelfAddress;
-        await Cluster.Get(first).JoinAsync(seed, patience.Token);
+        await Cluster.Get(first).JoinAsync(seed, timeout.Token);
         StartSingleton(first);
-        await Cluster.Get(Sys).JoinAsync(seed, patience.Token);
+        await Cluster.Get(Sys).JoinAsync(seed, timeout.Token);
         return StartSingleton(Sys);
     }
 
-    private Task AskUntilAsync(IActorRef proxy, ActorSystem home) => AwaitAssertAsync(
-        async () => Assert.Equal(Shown(Cluster.Get(home).SelfAddress), await proxy.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))),
+    private Task WaitForSingletonOnAsync(IActorRef proxy, ActorSystem home) => AwaitAssertAsync(
+        async () => Assert.Equal(StatusFor(Cluster.Get(home).SelfAddress), await proxy.Ask<SchedulerShown>(new ShowScheduler(), TimeSpan.FromSeconds(1))),
         Patience);
 
     private async Task PublishAcrossAsync()
@@ -56,23 +56,23 @@ public sealed class StrictClusterSpec(ITestOutputHelper output) : TestKit(Strict
         await AwaitAssertAsync(async () =>
         {
             DistributedPubSub.Get(first).Mediator.Tell(new Publish("updates", update));
-            Assert.Equal(Shape.Of(update), Shape.Of(await ExpectMsgAsync<UpdateBatch>(TimeSpan.FromSeconds(1))));
+            Assert.Equal(Shape.Describe(update), Shape.Describe(await ExpectMsgAsync<UpdateBatch>(TimeSpan.FromSeconds(1))));
         }, Patience);
     }
 
-    private static SchedulerShown Shown(Address address) => new("", address.ToString(), 1, DateTimeOffset.UnixEpoch, 8);
+    private static SchedulerShown StatusFor(Address address) => new("", address.ToString(), 1, DateTimeOffset.UnixEpoch, 8);
 
     private static IActorRef StartSingleton(ActorSystem system)
     {
         system.ActorOf(
-            ClusterSingletonManager.Props(Props.Create<Teller>(), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)),
+            ClusterSingletonManager.Props(Props.Create<AddressReporter>(), PoisonPill.Instance, ClusterSingletonManagerSettings.Create(system)),
             "scheduler");
         return system.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(system)), "proxy");
     }
 
     /// <summary>Replies with the address of its node.</summary>
-    private sealed class Teller : ReceiveActor
+    private sealed class AddressReporter : ReceiveActor
     {
-        public Teller() => Receive<ShowScheduler>(_ => Sender.Tell(Shown(Cluster.Get(Context.System).SelfAddress)));
+        public AddressReporter() => Receive<ShowScheduler>(_ => Sender.Tell(StatusFor(Cluster.Get(Context.System).SelfAddress)));
     }
 }

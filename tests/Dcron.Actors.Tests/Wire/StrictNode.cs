@@ -10,7 +10,7 @@ internal static class StrictNode
     public static Config Settings(string provider) => DcronSerialization.Config().WithFallback(Remoting(provider));
 
     public static Config Remoting(string provider) => ConfigurationFactory.ParseString(
-        Patient.Settings + $$"""
+        LongTimeouts.Settings + $$"""
         akka.actor.provider = {{provider}}
         akka.remote.dot-netty.tcp { hostname = "127.0.0.1", port = 0 }
         akka.cluster { roles = [scheduler], periodic-tasks-initial-delay = 50ms, gossip-interval = 100ms, leader-actions-interval = 100ms }

@@ -28,7 +28,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
             var read = Wire.Deserialize(serializer.ToBinary(sample.Value), serializer.Identifier, manifest);
 
-            Assert.Equal(Shape.Of(sample.Value), Shape.Of(read));
+            Assert.Equal(Shape.Describe(sample.Value), Shape.Describe(read));
         });
 
     [Fact]

@@ -8,7 +8,7 @@ namespace Dcron.Actors.Tests.Wire;
 /// <summary>Finds the two mistakes that Mapperly makes without a build error.</summary>
 public sealed class WireMapperSpec
 {
-    private static readonly ILookup<bool, (string Name, Type From, Type To)> ByGenerated = (
+    private static readonly ILookup<bool, (string Name, Type From, Type To)> MethodsByIsGenerated = (
         from method in typeof(WireMapper).GetMethods(BindingFlags.Static | BindingFlags.Public | BindingFlags.NonPublic)
         where method.GetParameters().Length > 0
         select method).ToLookup(
@@ -17,9 +17,9 @@ public sealed class WireMapperSpec
     [Fact]
     public void Generates_no_second_mapping_beside_a_hand_written_one()
     {
-        var implied = ByGenerated[true].Where(method => method.Name.StartsWith("MapTo", StringComparison.Ordinal)).ToList();
-        var declared = ByGenerated[true].Except(implied).Where(method => method.Name != "Plain").Select(method => (method.From, method.To));
-        var byHand = ByGenerated[false].Select(method => (method.From, method.To)).Except(declared);
+        var implied = MethodsByIsGenerated[true].Where(method => method.Name.StartsWith("MapTo", StringComparison.Ordinal)).ToList();
+        var declared = MethodsByIsGenerated[true].Except(implied).Where(method => method.Name != "Plain").Select(method => (method.From, method.To));
+        var byHand = MethodsByIsGenerated[false].Select(method => (method.From, method.To)).Except(declared);
 
         Assert.NotEmpty(implied);
         Assert.All(implied.IntersectBy(byHand, method => (method.From, method.To)), method => Assert.Fail(
@@ -28,7 +28,7 @@ public sealed class WireMapperSpec
 
     [Fact]
     public void Generates_no_reader_that_treats_an_absent_field_as_zero() => Assert.All(
-        ByGenerated[true].Where(method => method.Name != "Plain" && method.From.IsAssignableTo(typeof(IMessage))),
+        MethodsByIsGenerated[true].Where(method => method.Name != "Plain" && method.From.IsAssignableTo(typeof(IMessage))),
         method => Assert.False(
             ((IMessage)Activator.CreateInstance(method.From)!).Descriptor.ToProto().Field.Any(field => field.Proto3Optional),
             $"{method.From} has an optional field. Read it by hand, or with a Plain method whose result is corrected."));

@@ -19,7 +19,7 @@ public sealed class WireTableSpec
 {
     public static TheoryData<string> Names => [.. Samples.All.Select(sample => sample.Name)];
 
-    public static TheoryData<Type> Families =>
+    public static TheoryData<Type> MessageBaseTypes =>
         [typeof(JobEvent), typeof(Order), typeof(Report), typeof(Update), typeof(JobCommand), typeof(JobReply), typeof(ExecutorMessage), typeof(WorkSpec), typeof(CalendarCommand), typeof(CalendarReply)];
 
     public static TheoryData<Type, Type> Enums => new()
@@ -47,7 +47,7 @@ public sealed class WireTableSpec
 
         var read = row.Read(row.Write(value));
 
-        Assert.Equal(Shape.Of(value), Shape.Of(read));
+        Assert.Equal(Shape.Describe(value), Shape.Describe(read));
         Assert.Equal(name.Split('.')[0], row.Manifest);
     }
 
@@ -59,7 +59,7 @@ public sealed class WireTableSpec
     public void Every_manifest_has_two_or_three_letters() =>
         Assert.All(WireTable.Rows, row => Assert.Matches("^[a-z]{2,3}$", row.Manifest));
 
-    [Theory, MemberData(nameof(Families))]
+    [Theory, MemberData(nameof(MessageBaseTypes))]
     public void Has_a_sample_for_every_subtype(Type family)
     {
         var sampled = Samples.All.SelectMany(sample => Shape.TypesIn(sample.Value)).ToHashSet();
@@ -112,6 +112,6 @@ public sealed class WireTableSpec
     public void Round_trips_every_generated_job_definition()
     {
         var row = WireTable.ByType[typeof(JobDefinition)];
-        GenJob.Any.Seeded().Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Of(job));
+        GenJob.Any.Seeded().Sample(job => job.Equals((JobDefinition)row.Read(row.Write(job))), print: job => Shape.Describe(job));
     }
 }

@@ -28,7 +28,7 @@ public sealed class ApiDocumentSpec : ApiSpec
     {
         foreach (var (name, schema) in Contract.Document["components"]!["schemas"]!.AsObject())
         {
-            var result = MetaSchemas.Draft202012.Evaluate(Element(schema!), new EvaluationOptions { OutputFormat = OutputFormat.List });
+            var result = MetaSchemas.Draft202012.Evaluate(ToJsonElement(schema!), new EvaluationOptions { OutputFormat = OutputFormat.List });
             Assert.True(result.IsValid, $"{name}: {string.Join("; ", (result.Details ?? []).SelectMany(d => d.Errors ?? []))}");
         }
     }
@@ -46,7 +46,7 @@ public sealed class ApiDocumentSpec : ApiSpec
     {
         var listed = Contract.Document["components"]!["schemas"]!["Attempt"]!["properties"]!["state"]!["enum"]!.AsArray();
 
-        Assert.Equal(Enum.GetValues<AttemptState>().Select(state => state.Word()), listed.Select(word => (string)word!));
+        Assert.Equal(Enum.GetValues<AttemptState>().Select(state => state.ToWireName()), listed.Select(word => (string)word!));
     }
 
     [Fact]
@@ -59,36 +59,36 @@ public sealed class ApiDocumentSpec : ApiSpec
         foreach (var operation in Contract.Operations)
         {
             foreach (var (type, body) in operation.Bodies)
-                foreach (var (name, example) in body!["examples"]!.AsObject()) AssertFits(operation.SchemaOfBody(type), example!["value"]!, $"{operation} {name}");
+                foreach (var (name, example) in body!["examples"]!.AsObject()) AssertMatchesSchema(operation.RequestSchemaName(type), example!["value"]!, $"{operation} {name}");
 
             foreach (var (status, response) in operation.Node["responses"]!.AsObject())
                 foreach (var (type, content) in response!["content"]?.AsObject() ?? [])
-                    if (content!["example"] is { } example) AssertFits(operation.SchemaOf(int.Parse(status), type), example, $"{operation} {status}");
+                    if (content!["example"] is { } example) AssertMatchesSchema(operation.ResponseSchemaName(int.Parse(status), type), example, $"{operation} {status}");
         }
 
-        foreach (var (name, example) in Contract.Document["components"]!["examples"]!.AsObject()) AssertFits("Problem", example!["value"]!, name);
+        foreach (var (name, example) in Contract.Document["components"]!["examples"]!.AsObject()) AssertMatchesSchema("Problem", example!["value"]!, name);
     }
 
     /// <summary>Each endpoint lists its valid parameters when it is given an unknown one.</summary>
     [Fact]
     public async Task Documents_exactly_the_query_parameters_that_each_endpoint_accepts()
     {
-        const string stranger = "zzzzzzzzzzzz";
+        const string unknownParameter = "zzzzzzzzzzzz";
         foreach (var operation in Contract.Operations.Where(o => o.Path.StartsWith("/api/", StringComparison.Ordinal)))
         {
-            var answer = await Host.SendAsync(HttpMethod.Parse(operation.Method), ApiExample.PathOf(operation) + $"?{stranger}=1");
+            var answer = await Host.SendAsync(HttpMethod.Parse(operation.Method), ApiExample.GetExamplePath(operation) + $"?{unknownParameter}=1");
 
-            var told = operation.Parameters.Where(p => (string?)p["in"] == "query").Select(p => (string)p["name"]!).Order(StringComparer.Ordinal);
-            var message = answer.AssertField(stranger, "invalid-query");
+            var documented = operation.Parameters.Where(p => (string?)p["in"] == "query").Select(p => (string)p["name"]!).Order(StringComparer.Ordinal);
+            var message = answer.AssertField(unknownParameter, "invalid-query");
             var known = message.Split("valid parameters: ") is [_, var names] ? names.Split(", ") : [];
-            Assert.True(known.Order(StringComparer.Ordinal).SequenceEqual(told), $"{operation} is described with other parameters than it has: {message}");
+            Assert.True(known.Order(StringComparer.Ordinal).SequenceEqual(documented), $"{operation} is described with other parameters than it has: {message}");
         }
     }
 
-    private void AssertFits(string schema, JsonNode value, string what)
+    private void AssertMatchesSchema(string schema, JsonNode value, string what)
     {
-        if (Contract.Wrong(schema, Element(value)) is { } wrong) Assert.Fail($"The example of {what} is not as its schema says: {wrong}\n{value.ToJsonString()}");
+        if (Contract.Validate(schema, ToJsonElement(value)) is { } wrong) Assert.Fail($"The example of {what} is not as its schema says: {wrong}\n{value.ToJsonString()}");
     }
 
-    private static JsonElement Element(JsonNode node) => JsonDocument.Parse(node.ToJsonString()).RootElement;
+    private static JsonElement ToJsonElement(JsonNode node) => JsonDocument.Parse(node.ToJsonString()).RootElement;
 }

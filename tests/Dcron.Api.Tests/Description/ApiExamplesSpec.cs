@@ -6,9 +6,9 @@ public sealed class ApiExamplesSpec : ApiSpec
     [Fact]
     public async Task Every_example_is_a_request_that_succeeds()
     {
-        foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.Of))
+        foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.ForOperation))
         {
-            ApiWorld.Fill(Client);
+            ApiWorld.Reset(Client);
             // The examples that show or cancel a backfill need a running one, while those that start one must find none.
             if ($"{example}".StartsWith("POST /api/jobs/{name}/backfill", StringComparison.Ordinal))
                 await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");

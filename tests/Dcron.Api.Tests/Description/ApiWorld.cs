@@ -18,14 +18,14 @@ internal static class ApiWorld
     private static readonly ExecutionId Execution = ExecutionId.Parse("backup.20261124T070000Z");
 
     /// <summary>Resets the fake client to the initial example data.</summary>
-    public static void Fill(FakeClient client)
+    public static void Reset(FakeClient client)
     {
         client.Clear();
         client.Tokens.KeepOnly("dashboard");
         var backup = JobId.Of("backup");
         var definition = new JobDefinition { Name = backup, Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", backup), Work = new ShellWork { Command = "backup.sh" } };
         var due = FakeClient.Now.AddDays(-1);
-        client.Keep(new JobView(definition, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [FakeClient.Now.AddDays(1)], [], [new LastOutcome(Execution, Outcome.Succeeded, "", FakeClient.Now)])
+        client.SetJob(new JobView(definition, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [FakeClient.Now.AddDays(1)], [], [new LastOutcome(Execution, Outcome.Succeeded, "", FakeClient.Now)])
         {
             Backfill = new Backfill("b1", due, FakeClient.Now, 1, FakeClient.Now, 1, [due]),
         });

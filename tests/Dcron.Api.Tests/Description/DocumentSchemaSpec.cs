@@ -12,10 +12,10 @@ namespace Dcron.Api.Tests.Description;
 /// <summary>Checks the request schemas against the code that parses the requests.</summary>
 public sealed class DocumentSchemaSpec : ApiSpec
 {
-    private const string Stranger = "zzzzzzzzzzzz";
+    private const string UnknownField = "zzzzzzzzzzzz";
 
     // Fields with rules that a schema cannot express: the syntax of a text, the range of a duration, or a constraint across fields.
-    private static readonly string[] BeyondSchemas =
+    private static readonly string[] FieldsWithExtraRules =
     [
         "name", "schedule", "timezone", "expiresAt", "jitter", "timeout", "killGrace", "calendars", "after.jobs", "target.wait", "misfire.window", "retry.delay", "retry.maxDelay",
         "history.maxAge", "copyOutput", "work.arguments", "work.url", "work.expectedBody", "work.memoryLimit", "work.outputEncoding", "work.tls", "work.tls.caFile", "dates", "windows", "appliesTo", "from",
@@ -36,11 +36,11 @@ public sealed class DocumentSchemaSpec : ApiSpec
     [MemberData(nameof(Documents))]
     public void The_schema_has_the_same_fields_as_the_parser(string operation, string schema)
     {
-        foreach (var (_, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
+        foreach (var (_, found, plain, whole) in Schemas.EnumerateObjects(SchemaOf(schema)))
         {
-            plain[Stranger] = 1;
+            plain[UnknownField] = 1;
 
-            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(Stranger, StringComparison.Ordinal)).Message.Split("valid fields: ")[1].Split(", ");
+            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(UnknownField, StringComparison.Ordinal)).Message.Split("valid fields: ")[1].Split(", ");
             Assert.Equal(known.Order(StringComparer.Ordinal), found["properties"]!.AsObject().Select(p => p.Key).Order(StringComparer.Ordinal));
         }
     }
@@ -53,7 +53,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
     [MemberData(nameof(Documents))]
     public void The_schema_has_the_same_defaults_as_the_parser(string operation, string schema)
     {
-        foreach (var (path, found, plain, whole) in Schemas.Objects(SchemaOf(schema)))
+        foreach (var (path, found, plain, whole) in Schemas.EnumerateObjects(SchemaOf(schema)))
         {
             foreach (var (name, property) in found["properties"]!.AsObject().Where(p => p.Value!["default"] is not null))
             {
@@ -72,14 +72,14 @@ public sealed class DocumentSchemaSpec : ApiSpec
     [MemberData(nameof(Documents))]
     public void The_schema_accepts_and_rejects_the_same_documents_as_the_parser(string operation, string schema)
     {
-        var body = Host.Contract.Operations.Single(o => o.Id == operation).SchemaOfBody(JsonAnswer.ContentType);
-        Schemas.Any(SchemaOf(schema)).Seeded().Sample(
+        var body = Host.Contract.Operations.Single(o => o.Id == operation).RequestSchemaName(JsonReply.ContentType);
+        Schemas.GenerateValues(SchemaOf(schema)).Seeded().Sample(
             text =>
             {
                 var value = JsonDocument.Parse(text).RootElement;
                 var problems = Read(operation, value).Problems;
-                if (Host.Contract.Wrong(body, value) is { } wrong) Assert.True(problems.Count > 0, $"The reader takes what the schema refuses: {wrong}\n{text}");
-                else Assert.True(problems.All(p => BeyondSchemas.Contains(p.Field.Split('[')[0])), $"The schema takes what the reader refuses: {string.Join("; ", problems)}\n{text}");
+                if (Host.Contract.Validate(body, value) is { } wrong) Assert.True(problems.Count > 0, $"The reader takes what the schema refuses: {wrong}\n{text}");
+                else Assert.True(problems.All(p => FieldsWithExtraRules.Contains(p.Field.Split('[')[0])), $"The schema takes what the reader refuses: {string.Join("; ", problems)}\n{text}");
             },
             iter: 2000,
             threads: 1);

@@ -8,7 +8,7 @@ namespace Dcron.Api.Tests.Dkron;
 /// <summary>Dkron's <c>@after</c> schedule. The clock is fixed at 07:00:00.</summary>
 public sealed class DkronAfterSpec : DkronSpec
 {
-    private const string Late = "@after 2026-11-24T06:50:00Z <PT30M";
+    private const string LateSchedule = "@after 2026-11-24T06:50:00Z <PT30M";
 
     private IEnumerable<JobCommand.Run> Runs => Client.Commands.OfType<JobCommand.Run>();
 
@@ -23,8 +23,8 @@ public sealed class DkronAfterSpec : DkronSpec
         var schedule = $"@after 2027-01-01T10:00:00+01:00 <{grace}";
         await CreateAsync(Job(schedule));
 
-        Assert.Equal("@at 2027-01-01T09:00:00Z", Stored("once").Schedule.Text);
-        Assert.Equal(new MisfirePolicy(CatchUp.Latest, TimeSpan.FromSeconds(window)), Stored("once").Misfire);
+        Assert.Equal("@at 2027-01-01T09:00:00Z", LastSavedDefinition("once").Schedule.Text);
+        Assert.Equal(new MisfirePolicy(CatchUp.Latest, TimeSpan.FromSeconds(window)), LastSavedDefinition("once").Misfire);
         Assert.Equal(schedule, (await GetAsync("/v1/jobs/once")).Json.GetProperty("schedule").GetString());
         Assert.Empty(Runs);
     }
@@ -41,17 +41,17 @@ public sealed class DkronAfterSpec : DkronSpec
         message, Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(schedule, "", JobId.Of("once"), parent: "")).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData(Late, "", true)]
+    [InlineData(LateSchedule, "", true)]
     [InlineData("@after 2026-11-24T07:00:00Z <PT1S", "", true)]
     [InlineData("@after 2026-11-24T06:30:00Z <PT30M", "", true)]
     [InlineData("@after 2026-11-24T06:29:59Z <PT30M", "", false)]
     [InlineData("@at 2026-11-24T06:50:00Z", "", false)]
-    [InlineData(Late, ""","disabled":true""", false)]
-    [InlineData(Late, ""","expires_at":"2026-11-24T06:55:00Z" """, false)]
-    [InlineData(Late, ""","starts_at":"2026-11-24T08:00:00Z" """, false)]
-    [InlineData(Late, ""","last_success":"2026-11-24T06:50:01Z" """, false)]
-    [InlineData(Late, ""","last_error":"2026-11-24T06:50:01Z" """, false)]
-    [InlineData(Late, ""","last_success":"2026-11-23T06:50:01Z" """, true)]
+    [InlineData(LateSchedule, ""","disabled":true""", false)]
+    [InlineData(LateSchedule, ""","expires_at":"2026-11-24T06:55:00Z" """, false)]
+    [InlineData(LateSchedule, ""","starts_at":"2026-11-24T08:00:00Z" """, false)]
+    [InlineData(LateSchedule, ""","last_success":"2026-11-24T06:50:01Z" """, false)]
+    [InlineData(LateSchedule, ""","last_error":"2026-11-24T06:50:01Z" """, false)]
+    [InlineData(LateSchedule, ""","last_success":"2026-11-23T06:50:01Z" """, true)]
     public async Task A_late_job_runs_within_its_grace_period_unless_inactive_or_already_run(string schedule, string more, bool runs)
     {
         var answer = await PostAsync("/v1/jobs", Job(schedule, more));
@@ -64,11 +64,11 @@ public sealed class DkronAfterSpec : DkronSpec
     [Fact]
     public async Task A_retry_after_a_lost_response_requests_the_same_run()
     {
-        Client.LosesAnAnswer = true;
-        Assert.Equal(503, (await PostAsync("/v1/jobs", Job(Late))).Status);
+        Client.LosesNextReply = true;
+        Assert.Equal(503, (await PostAsync("/v1/jobs", Job(LateSchedule))).Status);
 
-        await CreateAsync(Job(Late));
-        await CreateAsync(Job(Late));
+        await CreateAsync(Job(LateSchedule));
+        await CreateAsync(Job(LateSchedule));
 
         Assert.Single(Runs.Select(run => run.Suffix).Distinct());
     }
@@ -76,10 +76,10 @@ public sealed class DkronAfterSpec : DkronSpec
     [Fact]
     public async Task A_job_that_was_migrated_as_disabled_does_not_run_when_it_is_enabled()
     {
-        await CreateAsync(Job(Late, ""","disabled":true"""));
+        await CreateAsync(Job(LateSchedule, ""","disabled":true"""));
 
-        await CreateAsync(Job(Late));
-        await CreateAsync(Job(Late));
+        await CreateAsync(Job(LateSchedule));
+        await CreateAsync(Job(LateSchedule));
 
         Assert.Empty(Runs);
     }
@@ -87,7 +87,7 @@ public sealed class DkronAfterSpec : DkronSpec
     [Fact]
     public async Task A_dry_run_starts_nothing()
     {
-        Assert.Equal(200, (await PostAsync("/v1/jobs?dryrun", Job(Late))).Status);
+        Assert.Equal(200, (await PostAsync("/v1/jobs?dryrun", Job(LateSchedule))).Status);
 
         Assert.Empty(Runs);
     }
@@ -97,11 +97,11 @@ public sealed class DkronAfterSpec : DkronSpec
     {
         await CreateAsync(Job("@daily"));
 
-        await CreateAsync(Job(Late));
+        await CreateAsync(Job(LateSchedule));
         await CreateAsync(Job("@daily"));
 
         Assert.Single(Runs);
-        Assert.Equal(MisfirePolicy.Default, Stored("once").Misfire);
+        Assert.Equal(MisfirePolicy.Default, LastSavedDefinition("once").Misfire);
     }
 
     [Fact]

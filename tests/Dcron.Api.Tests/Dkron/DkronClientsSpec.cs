@@ -20,7 +20,7 @@ public sealed class DkronClientsSpec : DkronSpec
             Accept: */*
             Content-Length: {length}
             Content-Type: application/x-www-form-urlencoded
-            """, Minimal);
+            """, MinimalJob);
 
         Assert.Equal((201, "application/json; charset=utf-8"), (answer.Status, answer.Headers["Content-Type"]));
     }
@@ -49,7 +49,7 @@ public sealed class DkronClientsSpec : DkronSpec
     {
         const string headers = "\nHost: {host}\nUser-Agent: python-requests/2.18.4\nAccept-Encoding: gzip, deflate\nAccept: */*\nConnection: keep-alive";
         var probe = await SendRawAsync("GET /v1 HTTP/1.1" + headers);
-        var created = await SendRawAsync("POST /v1/jobs HTTP/1.1" + headers + "\nContent-Length: {length}\nContent-Type: application/json", Minimal);
+        var created = await SendRawAsync("POST /v1/jobs HTTP/1.1" + headers + "\nContent-Length: {length}\nContent-Type: application/json", MinimalJob);
         var run = await SendRawAsync("POST /v1/jobs/backup HTTP/1.1" + headers + "\nContent-Length: 0");
         var executions = await SendRawAsync("GET /v1/executions/backup HTTP/1.1" + headers);
 
@@ -62,7 +62,7 @@ public sealed class DkronClientsSpec : DkronSpec
     public async Task Pydkron_sends_trailing_slashes()
     {
         const string headers = "\nHost: {host}\nUser-Agent: python-requests/2.31.0\nAccept-Encoding: gzip, deflate\nAccept: */*";
-        var created = await SendRawAsync("POST /v1/jobs/ HTTP/1.1" + headers + "\nContent-Length: {length}\nContent-Type: application/json", Minimal);
+        var created = await SendRawAsync("POST /v1/jobs/ HTTP/1.1" + headers + "\nContent-Length: {length}\nContent-Type: application/json", MinimalJob);
         var status = await SendRawAsync("GET /v1/ HTTP/1.1" + headers);
         var executions = await SendRawAsync("GET /v1/jobs/backup/executions/ HTTP/1.1" + headers);
         var toggled = await SendRawAsync("POST /v1/jobs/backup/toggle HTTP/1.1" + headers + "\nContent-Length: 0");
@@ -89,7 +89,7 @@ public sealed class DkronClientsSpec : DkronSpec
     public async Task The_PHP_client_gets_only_200_or_201_on_success()
     {
         const string headers = "\nHost: {host}\nUser-Agent: GuzzleHttp/7\nContent-Type: application/json\nAccept: application/json";
-        var created = await SendRawAsync("POST /v1/jobs?runoncreate=1 HTTP/1.1" + headers + "\nContent-Length: {length}", Minimal);
+        var created = await SendRawAsync("POST /v1/jobs?runoncreate=1 HTTP/1.1" + headers + "\nContent-Length: {length}", MinimalJob);
         var run = await SendRawAsync("POST /v1/jobs/backup HTTP/1.1" + headers + "\nContent-Length: 0");
         var listed = await SendRawAsync("GET /v1/jobs?metadata%5Ba%5D=b&_sort=name&_order=ASC&q=back&_start=0&_end=10 HTTP/1.1" + headers);
         foreach (var path in new[] { "/busy", "/leader", "/members", "/isleader", "/jobs/backup/executions" })
@@ -102,7 +102,7 @@ public sealed class DkronClientsSpec : DkronSpec
     public async Task The_Ruby_client_can_POST_to_jobs_and_to_busy()
     {
         const string headers = "\nHost: {host}\nUser-Agent: Swagger-Codegen/1.0.0/ruby\nContent-Type: application/json\nAccept: application/json\nExpect: ";
-        Assert.Equal(201, (await SendRawAsync("POST /v1/jobs?runoncreate=true HTTP/1.1" + headers + "\nContent-Length: {length}", Minimal)).Status);
+        Assert.Equal(201, (await SendRawAsync("POST /v1/jobs?runoncreate=true HTTP/1.1" + headers + "\nContent-Length: {length}", MinimalJob)).Status);
         Assert.Equal(200, (await SendRawAsync("POST /v1/busy HTTP/1.1" + headers + "\nContent-Length: 0")).Status);
     }
 
@@ -139,7 +139,7 @@ public sealed class DkronClientsSpec : DkronSpec
     [Fact]
     public async Task An_exporter_can_list_a_thousand_jobs_and_executions_without_output()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         var jobs = await SendRawAsync("GET /v1/jobs?_start=0&_end=1000&_sort=id&_order=ASC HTTP/1.1\nHost: {host}\nUser-Agent: Go-http-client/1.1");
         var executions = await SendRawAsync("GET /v1/jobs/backup/executions?output_size_limit=0 HTTP/1.1\nHost: {host}\nUser-Agent: Go-http-client/1.1");
 
@@ -150,7 +150,7 @@ public sealed class DkronClientsSpec : DkronSpec
     public async Task The_web_UI_lists_edits_runs_and_toggles()
     {
         const string headers = "\nHost: {host}\nOrigin: http://localhost:3000\nAuthorization: Bearer undefined\nAccept: application/json\nContent-Type: application/json";
-        var created = await SendRawAsync("POST /v1/jobs HTTP/1.1" + headers + "\nContent-Length: {length}", Minimal);
+        var created = await SendRawAsync("POST /v1/jobs HTTP/1.1" + headers + "\nContent-Length: {length}", MinimalJob);
         var list = await SendRawAsync("GET /v1/jobs?_end=10&_order=ASC&_sort=id&_start=0 HTTP/1.1" + headers);
         var edited = await SendRawAsync("PUT /v1/jobs/backup HTTP/1.1" + headers + "\nContent-Length: {length}", list.Json[0].GetRawText().Replace("\"retries\":0", "\"retries\":1", StringComparison.Ordinal));
         var members = await SendRawAsync("GET /v1/members?_end=10&_order=ASC&_sort=id&_start=0 HTTP/1.1" + headers);

@@ -36,10 +36,10 @@ public sealed class DkronConnectorsSpec : DkronSpec
 
         Assert.Contains(work, JobDocument.ToJson(job), StringComparison.Ordinal);
         Assert.True(JsonNode.DeepEquals(JsonNode.Parse(config), JsonNode.Parse((await GetAsync("/v1/jobs/j")).Text)!["executor_config"]));
-        var again = DkronWork.Read(DkronView.Plain(job));
+        var again = DkronWork.Read(DkronView.FromDefinition(job));
         Assert.Equal((job.Work, job.Timeout), (again.Work, again.Timeout));
 
-        var masked = JobDocument.ToJson(Masking.Of(job));
+        var masked = JobDocument.ToJson(Masking.Apply(job));
         Assert.DoesNotContain("hunter2", masked, StringComparison.Ordinal);
         Assert.True(JobDocument.TryRead(System.Text.Json.JsonElement.Parse(masked), null, out _, out _));
     }
@@ -61,7 +61,7 @@ public sealed class DkronConnectorsSpec : DkronSpec
     [InlineData("""{"url":"amqp://a","queue.name":"q"}""", false)]
     public async Task Warns_about_a_transient_queue(string config, bool warns)
     {
-        var notes = DkronWork.Read(DkronView.Plain(await DefineAsync("rabbitmq", config))).Notes;
+        var notes = DkronWork.Read(DkronView.FromDefinition(await DefineAsync("rabbitmq", config))).Notes;
 
         Assert.Equal(warns, notes.Any(note => note.Contains("set queue.durable to true", StringComparison.Ordinal)));
     }
@@ -69,6 +69,6 @@ public sealed class DkronConnectorsSpec : DkronSpec
     private async Task<JobDefinition> DefineAsync(string executor, string config)
     {
         await CreateAsync($$"""{"name":"j","schedule":"@daily","executor":"{{executor}}","executor_config":{{config}}}""");
-        return Stored("j");
+        return LastSavedDefinition("j");
     }
 }

@@ -14,7 +14,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Returns_an_empty_array_if_there_are_no_executions()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         var answer = await GetAsync("/v1/jobs/backup/executions");
 
         Assert.Equal((200, "[]", "0"), (answer.Status, answer.Text, answer.Headers.GetValues("X-Total-Count").Single()));
@@ -23,8 +23,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Shows_attempts_as_executions_of_one_group()
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Attempt(1, Outcome.Failed, "oh", "exit code 1"), Attempt(2, Outcome.Succeeded, "fine", ""));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, Attempt(1, Outcome.Failed, "oh", "exit code 1"), Attempt(2, Outcome.Succeeded, "fine", ""));
         var list = (await GetAsync("/v1/jobs/backup/executions")).Json;
 
         Assert.Equal([2, 1], list.EnumerateArray().Select(e => e.GetProperty("attempt").GetInt32()));
@@ -42,8 +42,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("HTTP/1.1 200 OK\n\nby curl", 0, "HTTP/1.1 200 OK\n\nby curl")]
     public async Task Shows_only_the_body_of_an_HTTP_response(string output, int exitCode, string shown)
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Attempt(1, Outcome.Succeeded, output, "", exitCode: exitCode));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, Attempt(1, Outcome.Succeeded, output, "", exitCode: exitCode));
 
         Assert.Equal(shown, (await GetAsync("/v1/jobs/backup/executions")).Json[0].GetProperty("output").GetString());
     }
@@ -51,8 +51,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Builds_IDs_from_start_time_and_node_and_finds_executions_by_ID()
     {
-        await CreateAsync(Minimal);
-        for (var day = 0; day < 250; day++) Keep("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, $"day {day}", "", Noon.AddDays(-day)));
+        await CreateAsync(MinimalJob);
+        for (var day = 0; day < 250; day++) AddExecution("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, $"day {day}", "", Noon.AddDays(-day)));
         var first = (await GetAsync("/v1/jobs/backup/executions")).Json[0];
         var id = first.GetProperty("id").GetString()!;
         var started = DateTimeOffset.Parse(first.GetProperty("started_at").GetString()!, CultureInfo.InvariantCulture);
@@ -66,10 +66,10 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Finds_an_execution_too_old_to_be_listed()
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon.AddDays(-900), Attempt(1, Outcome.Succeeded, "old", "", Noon.AddDays(-900)));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon.AddDays(-900), Attempt(1, Outcome.Succeeded, "old", "", Noon.AddDays(-900)));
         var id = (await GetAsync("/v1/jobs/backup/executions")).Json[0].GetProperty("id").GetString();
-        for (var day = 0; day < 250; day++) Keep("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, "", "", Noon.AddDays(-day)));
+        for (var day = 0; day < 250; day++) AddExecution("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, "", "", Noon.AddDays(-day)));
 
         Assert.Equal(100, (await GetAsync("/v1/jobs/backup/executions")).Json.GetArrayLength());
         Assert.Equal("old", (await GetAsync("/v1/jobs/backup/executions/" + id)).Json.GetProperty("output").GetString());
@@ -78,9 +78,9 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Lists_a_hundred_started_executions_regardless_of_armed_ones()
     {
-        await CreateAsync(Minimal);
-        for (var second = 0; second < 50; second++) Keep("backup", Noon.AddSeconds(second), Armed("n1"));
-        for (var day = 1; day < 150; day++) Keep("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, "", "", Noon.AddDays(-day)));
+        await CreateAsync(MinimalJob);
+        for (var second = 0; second < 50; second++) AddExecution("backup", Noon.AddSeconds(second), ArmedAttemptView("n1"));
+        for (var day = 1; day < 150; day++) AddExecution("backup", Noon.AddDays(-day), Attempt(1, Outcome.Succeeded, "", "", Noon.AddDays(-day)));
 
         Assert.Equal(100, (await GetAsync("/v1/jobs/backup/executions")).Json.GetArrayLength());
     }
@@ -92,8 +92,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?output_size_limit=x", "0123456789", false)]
     public async Task The_output_size_limit_keeps_the_end_of_the_output(string query, string? output, bool truncated)
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Attempt(1, Outcome.Succeeded, "0123456789", ""));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, Attempt(1, Outcome.Succeeded, "0123456789", ""));
         var execution = (await GetAsync("/v1/jobs/backup/executions" + query)).Json[0];
 
         Assert.Equal(output, execution.TryGetProperty("output", out var text) ? text.GetString() : null);
@@ -103,8 +103,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Truncation_never_splits_a_character()
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Attempt(1, Outcome.Succeeded, "aé", ""));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, Attempt(1, Outcome.Succeeded, "aé", ""));
 
         Assert.False((await GetAsync("/v1/jobs/backup/executions?output_size_limit=1")).Json[0].TryGetProperty("output", out _));
     }
@@ -117,8 +117,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?_sort=colour", "")]
     public async Task Sorts_executions_and_ignores_paging_parameters(string query, string attempts)
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Attempt(1, Outcome.Failed, "", ""), Attempt(2, Outcome.Succeeded, "", ""));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, Attempt(1, Outcome.Failed, "", ""), Attempt(2, Outcome.Succeeded, "", ""));
         var answer = await GetAsync("/v1/jobs/backup/executions" + query);
 
         Assert.Equal(attempts, string.Join(',', answer.Json.EnumerateArray().Select(e => e.GetProperty("attempt").GetInt32())));
@@ -127,8 +127,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Shows_times_in_the_job_time_zone_except_the_zero_time()
     {
-        await CreateAsync(Minimal.Replace("{\"name\"", "{\"timezone\":\"Europe/Berlin\",\"name\"", StringComparison.Ordinal));
-        Keep("backup", Noon, Running());
+        await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"timezone\":\"Europe/Berlin\",\"name\"", StringComparison.Ordinal));
+        AddExecution("backup", Noon, RunningAttempt());
         var execution = (await GetAsync("/v1/jobs/backup/executions")).Json[0];
 
         Assert.StartsWith("2026-11-24T13:00:01.0", execution.GetProperty("started_at").GetString(), StringComparison.Ordinal);
@@ -139,11 +139,11 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Omits_armed_and_skipped_attempts()
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon,
-            Armed("n1"),
-            Ended("n2", 1, new AttemptResult(Outcome.Skipped, null, "gone", null, Noon), ""),
-            Ended("n3", 1, new AttemptResult(Outcome.Lost, null, "n3 left", null, Noon), ""));
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon,
+            ArmedAttemptView("n1"),
+            EndedAttempt("n2", 1, new AttemptResult(Outcome.Skipped, null, "gone", null, Noon), ""),
+            EndedAttempt("n3", 1, new AttemptResult(Outcome.Lost, null, "n3 left", null, Noon), ""));
         var list = (await GetAsync("/v1/jobs/backup/executions")).Json;
 
         Assert.Equal("n3", list.EnumerateArray().Single().GetProperty("node_name").GetString());
@@ -156,14 +156,14 @@ public sealed class DkronExecutionsSpec : DkronSpec
     {
         foreach (var (name, second) in new[] { ("one", 9), ("two", 3) })
         {
-            var view = KeepNative(name);
+            var view = StoreNativeJob(name);
             var id = ExecutionId.Scheduled(view.Definition.Name, Noon);
-            Client.Keep(view with { Open = [Execution(id, Running(second), Armed("n2"))] });
+            Client.SetJob(view with { Open = [Execution(id, RunningAttempt(second), ArmedAttemptView("n2"))] });
         }
 
         // The execution keeps running after its job is deleted.
-        Client.Projection.Left = (await Client.FindJobAsync(JobId.Of("one"), default))!.Open;
-        Client.Forget(JobId.Of("one"));
+        Client.Projection.OrphanedExecutions = (await Client.FindJobAsync(JobId.Of("one"), default))!.Open;
+        Client.RemoveJob(JobId.Of("one"));
 
         var answer = await SendAsync(HttpMethod.Parse(method), path);
 
@@ -175,8 +175,8 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Shows_the_output_of_a_running_execution_so_far()
     {
-        await CreateAsync(Minimal);
-        Keep("backup", Noon, Running());
+        await CreateAsync(MinimalJob);
+        AddExecution("backup", Noon, RunningAttempt());
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1);
         Write("one\n", "two\n");
         var listed = (await GetAsync("/v1/jobs/backup/executions?output_size_limit=4")).Json[0];
@@ -198,7 +198,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     public async Task Shows_only_the_body_of_an_HTTP_response_in_progress(string work, string shown)
     {
         await Host.PutJobAsync("backup", $$"""{"schedule":"@daily","work":{{work}}}""");
-        Keep("backup", Noon, Running());
+        AddExecution("backup", Noon, RunningAttempt());
         var output = Client.Outputs.GetOrAdd(new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1), _ => Channel.CreateUnbounded<OutputPart>());
         output.Writer.TryWrite(new OutputPart(0, "HTTP/1.1 200 OK\n\none", 20, 0));
 
@@ -212,7 +212,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [InlineData("?days=x", 30)]
     public async Task Counts_finished_executions_per_day_with_today_last(string query, int days)
     {
-        Client.Charted = chart =>
+        Client.FillChart = chart =>
         {
             foreach (var (outcome, count) in new[] { (Outcome.Succeeded, 3), (Outcome.Lost, 1), (Outcome.Cancelled, 9) }) chart.Add(days - 1, outcome, null, count);
         };
@@ -225,11 +225,11 @@ public sealed class DkronExecutionsSpec : DkronSpec
     [Fact]
     public async Task Deleting_the_history_resets_the_counters_and_keeps_the_status()
     {
-        await CreateAsync(Minimal.Replace("{\"name\"", "{\"success_count\":7,\"last_error\":\"2026-01-01T00:00:00Z\",\"status\":\"failed\",\"name\"", StringComparison.Ordinal));
+        await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"success_count\":7,\"last_error\":\"2026-01-01T00:00:00Z\",\"status\":\"failed\",\"name\"", StringComparison.Ordinal));
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
-        Client.Keep(view with { Counters = new Counters(4, 1, FakeClient.Now, null) });
-        Keep("backup", Noon, Attempt(1, Outcome.Failed, "oh", ""));
-        DescribeMeanwhile("backup", "by somebody else");
+        Client.SetJob(view with { Counters = new Counters(4, 1, FakeClient.Now, null) });
+        AddExecution("backup", Noon, Attempt(1, Outcome.Failed, "oh", ""));
+        EditDescriptionConcurrently("backup", "by somebody else");
         var answer = await SendAsync(HttpMethod.Delete, "/v1/jobs/backup/executions");
 
         Assert.Equal("by somebody else", DescriptionOf("backup"));
@@ -240,7 +240,7 @@ public sealed class DkronExecutionsSpec : DkronSpec
         Assert.Equal((404, ""), ((await SendAsync(HttpMethod.Delete, "/v1/jobs/nobody/executions")).Status, (await SendAsync(HttpMethod.Delete, "/v1/jobs/nobody/executions")).Text));
     }
 
-    private void Keep(string job, DateTimeOffset due, params AttemptView[] attempts)
+    private void AddExecution(string job, DateTimeOffset due, params AttemptView[] attempts)
     {
         var id = ExecutionId.Scheduled(JobId.Of(job), due);
         Client.Executions[id] = Execution(id, attempts);
@@ -252,13 +252,13 @@ public sealed class DkronExecutionsSpec : DkronSpec
     private static AttemptView Attempt(int number, Outcome outcome, string output, string reason, DateTimeOffset? at = null, int exitCode = 0)
     {
         var start = (at ?? Noon).AddSeconds(number);
-        return Ended("n1", number, new AttemptResult(outcome, exitCode, reason, start, start.AddMilliseconds(500)), output);
+        return EndedAttempt("n1", number, new AttemptResult(outcome, exitCode, reason, start, start.AddMilliseconds(500)), output);
     }
 
-    private static AttemptView Ended(string node, int number, AttemptResult result, string output) =>
+    private static AttemptView EndedAttempt(string node, int number, AttemptResult result, string output) =>
         new(new AttemptId(default, node, number), AttemptState.Ended, null, result.StartedAt, result) { Output = output };
 
-    private static AttemptView Running(int second = 1) => new(new AttemptId(default, "n1", 1), AttemptState.Running, Noon, Noon.AddSeconds(second), null);
+    private static AttemptView RunningAttempt(int second = 1) => new(new AttemptId(default, "n1", 1), AttemptState.Running, Noon, Noon.AddSeconds(second), null);
 
-    private static AttemptView Armed(string node) => new(new AttemptId(default, node, 1), AttemptState.Armed, Noon, null, null);
+    private static AttemptView ArmedAttemptView(string node) => new(new AttemptId(default, node, 1), AttemptState.Armed, Noon, null, null);
 }

@@ -16,7 +16,7 @@ public sealed class DkronFuzzSpec : DkronSpec
         Gen.Select(Gen.OneOf("command", "shell", "env", "timeout", "mem_limit", "su", "payload", "url", "method", "headers", "expectCode", "expectBody", "dc", "role", ""), Texts, (k, v) => $"\"{k}\":{v}")
             .Array[0, 5].Select(members => "{" + string.Join(',', members) + "}");
 
-    private static readonly Gen<string> Anything = Gen.OneOf(Texts, Maps, Gen.OneOf("null", "true", "-1", "1e400", "[]", "[null,\"a\"]", "\"\\ud800\"", "{\"log\":{\"forward\":\"true\"}}"));
+    private static readonly Gen<string> JsonValues = Gen.OneOf(Texts, Maps, Gen.OneOf("null", "true", "-1", "1e400", "[]", "[null,\"a\"]", "\"\\ud800\"", "{\"log\":{\"forward\":\"true\"}}"));
 
     private static readonly Gen<string> Fields = Gen.OneOf(
         "displayname", "timezone", "owner", "success_count", "last_success", "disabled", "tags", "metadata", "retries", "dependent_jobs", "parent_job", "processors",
@@ -25,7 +25,7 @@ public sealed class DkronFuzzSpec : DkronSpec
     private static readonly Gen<string> Schedules = Gen.OneOf(Gen.OneOf("\"@daily\"", "\"0 0 ~ * * *\"", "\"0 0 0 13 * 5\"", "\"TZ=Asia/Tokyo 0 * * * * *\""), Texts);
 
     private static readonly Gen<string> Bodies =
-        Gen.Select(Schedules, Gen.OneOf("shell", "http", "kafka", ""), Maps, Gen.Select(Fields, Anything, (f, v) => $"\"{f}\":{v}").Array[0, 2], (schedule, executor, config, more) =>
+        Gen.Select(Schedules, Gen.OneOf("shell", "http", "kafka", ""), Maps, Gen.Select(Fields, JsonValues, (f, v) => $"\"{f}\":{v}").Array[0, 2], (schedule, executor, config, more) =>
             $"{{\"name\":\"backup\",\"schedule\":{schedule},\"executor\":\"{executor}\",\"executor_config\":{config}{string.Concat(more.Select(m => "," + m))}}}");
 
     [Fact]
@@ -70,17 +70,17 @@ public sealed class DkronFuzzSpec : DkronSpec
         Gen.OneOf("Accept", "Accept-Encoding", "Authorization", "X-Dkron-Token", "Origin", "Access-Control-Request-Headers", "Access-Control-Request-Private-Network", "Expect", "Cookie", "If-Match", "Range", "X-Http-Method-Override", "Referer"),
         Gen.OneOf("", "*/*", "text/html", "application/json;q=x", "Bearer undefined", "null", "http://localhost:1", "http://attacker.example", "bytes=0-1", "DELETE", "a=b; c", new string('x', 4000)));
 
-    private static readonly Gen<string> Types = Gen.OneOf("application/json", "application/x-www-form-urlencoded", "text/plain; charset=utf-16", "multipart/form-data; boundary=b", "multipart/form-data", "image/png");
+    private static readonly Gen<string> ContentTypes = Gen.OneOf("application/json", "application/x-www-form-urlencoded", "text/plain; charset=utf-16", "multipart/form-data; boundary=b", "multipart/form-data", "image/png");
 
     private static readonly Gen<string> Contents = Gen.OneOf(
-        Bodies, Anything, Gen.String, Gen.Const(""), Gen.Const(new string('[', 5000)),
-        Gen.OneOf(Bodies, Anything).Select(job => $"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"jobs.json\"\r\n\r\n[{job}]\r\n--b--\r\n"));
+        Bodies, JsonValues, Gen.String, Gen.Const(""), Gen.Const(new string('[', 5000)),
+        Gen.OneOf(Bodies, JsonValues).Select(job => $"--b\r\nContent-Disposition: form-data; name=\"file\"; filename=\"jobs.json\"\r\n\r\n[{job}]\r\n--b--\r\n"));
 
     [Fact]
     public async Task No_request_causes_an_unexpected_server_error()
     {
-        await CreateAsync(Minimal);
-        var requests = Gen.Select(Gen.OneOf("GET", "GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "HEAD"), Paths, Queries, Headers.Array[0, 3], Types, Contents);
+        await CreateAsync(MinimalJob);
+        var requests = Gen.Select(Gen.OneOf("GET", "GET", "POST", "PUT", "PATCH", "DELETE", "OPTIONS", "HEAD"), Paths, Queries, Headers.Array[0, 3], ContentTypes, Contents);
         await requests.Seeded().SampleAsync(
             async request =>
             {
@@ -91,8 +91,8 @@ public sealed class DkronFuzzSpec : DkronSpec
                     foreach (var (name, value) in headers) message.Headers.TryAddWithoutValidation(name, value);
                 });
                 // A 5xx is expected only if an earlier request has paused job submissions.
-                var isMeant = answer.Status < 500 || answer.Text == "New job submissions are currently paused";
-                Assert.True(isMeant, $"{method} {path}{query} was answered by {answer.Status}: {answer.Text}");
+                var isExpected = answer.Status < 500 || answer.Text == "New job submissions are currently paused";
+                Assert.True(isExpected, $"{method} {path}{query} was answered by {answer.Status}: {answer.Text}");
             },
             iter: 800,
             threads: 1);

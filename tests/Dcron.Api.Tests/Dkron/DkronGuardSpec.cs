@@ -8,7 +8,7 @@ public sealed class DkronGuardSpec : DkronSpec
     [InlineData("https://[::1]:9000")]
     public async Task A_loopback_node_allows_localhost_origins(string origin)
     {
-        var answer = await AskAsync(Host, origin);
+        var answer = await GetWithOriginAsync(Host, origin);
 
         Assert.Equal((200, "*", "*"), (answer.Status, answer.Headers.GetValues("Access-Control-Allow-Origin").Single(), answer.Headers.GetValues("Access-Control-Expose-Headers").Single()));
     }
@@ -19,7 +19,7 @@ public sealed class DkronGuardSpec : DkronSpec
     [InlineData("null")]
     public async Task Rejects_other_origins_and_names_the_setting_that_allows_them(string origin)
     {
-        var answer = await AskAsync(Host, origin);
+        var answer = await GetWithOriginAsync(Host, origin);
 
         Assert.Equal(403, answer.Status);
         Assert.Contains("dcron.http.origins", answer.Text, StringComparison.Ordinal);
@@ -35,7 +35,7 @@ public sealed class DkronGuardSpec : DkronSpec
             Origin: http://attacker.example
             Content-Type: text/plain
             Content-Length: {length}
-            """, Minimal);
+            """, MinimalJob);
 
         Assert.Empty(Client.Commands);
     }
@@ -47,7 +47,7 @@ public sealed class DkronGuardSpec : DkronSpec
     {
         await using var open = await ApiHost.StartAsync(settings: null, configured);
 
-        Assert.Equal("*", (await AskAsync(open, origin)).Headers.GetValues("Access-Control-Allow-Origin").Single());
+        Assert.Equal("*", (await GetWithOriginAsync(open, origin)).Headers.GetValues("Access-Control-Allow-Origin").Single());
     }
 
     [Fact]
@@ -77,6 +77,6 @@ public sealed class DkronGuardSpec : DkronSpec
     [Fact]
     public async Task Omits_CORS_headers_for_requests_without_an_origin() => Assert.False((await GetAsync("/v1/jobs")).Headers.Contains("Access-Control-Allow-Origin"));
 
-    private static Task<Answer> AskAsync(ApiHost host, string origin) =>
+    private static Task<BufferedResponse> GetWithOriginAsync(ApiHost host, string origin) =>
         host.SendAsync(HttpMethod.Get, "/v1/jobs", content: null, request => request.Headers.TryAddWithoutValidation("Origin", origin));
 }

@@ -6,10 +6,10 @@ namespace Dcron.Api.Tests.Dkron;
 
 public sealed class DkronImporterSpec
 {
-    private readonly FakeClient here = new();
-    private readonly DkronImporter move;
+    private readonly FakeClient client = new();
+    private readonly DkronImporter importer;
 
-    public DkronImporterSpec() => move = new DkronImporter(new DkronJobs(here.Guarded(), here.Projection, here.Tokens.Clock), here.Anybody());
+    public DkronImporterSpec() => importer = new DkronImporter(new DkronJobs(client.CreateGuardedClient(), client.Projection, client.Tokens.Clock), client.AnonymousCaller());
 
     [Fact]
     public async Task Imports_jobs_from_a_running_Dkron_paused_and_parents_first()
@@ -18,16 +18,16 @@ public sealed class DkronImporterSpec
         await there.SendAsync(HttpMethod.Post, "/v1/jobs", """{"name":"z-parent","schedule":"@every 1h","executor":"shell","executor_config":{"command":"date"}}""");
         await there.SendAsync(HttpMethod.Post, "/v1/jobs", """{"name":"a-child","parent_job":"z-parent","executor":"shell","executor_config":{"command":"date"}}""");
 
-        var found = await move.LookAsync(there.Http.BaseAddress!.ToString(), CancellationToken.None);
+        var found = await importer.PreviewAsync(there.Http.BaseAddress!.ToString(), CancellationToken.None);
         Assert.Equal(["z-parent", "a-child"], found.Select(j => j.Job.Name));
         Assert.All(found, job => Assert.Null(job.Refusal));
         Assert.NotEmpty(found[0].Notes);
-        Assert.Null(await here.FindJobAsync(JobId.Of("z-parent"), CancellationToken.None));
+        Assert.Null(await client.FindJobAsync(JobId.Of("z-parent"), CancellationToken.None));
 
-        var run = move.CopyAll([.. found.Select(job => job.Job)], disabled: true);
-        await run.Ended;
+        var run = importer.CopyAll([.. found.Select(job => job.Job)], disabled: true);
+        await run.Completion;
         Assert.Equal(2, run.Done);
-        Assert.NotNull((await here.FindJobAsync(JobId.Of("a-child"), CancellationToken.None))!.Pause);
+        Assert.NotNull((await client.FindJobAsync(JobId.Of("a-child"), CancellationToken.None))!.Pause);
     }
 
     [Fact]
@@ -35,8 +35,8 @@ public sealed class DkronImporterSpec
     {
         await using var there = await ApiHost.StartAsync();
 
-        Assert.StartsWith("Enter a valid server URL", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("old:8080", CancellationToken.None))).Message, StringComparison.Ordinal);
-        Assert.Contains("returned status 404", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync(there.Http.BaseAddress + "nothing", CancellationToken.None))).Message, StringComparison.Ordinal);
-        Assert.StartsWith("Cannot read jobs from", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("http://127.0.0.1:1", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("Enter a valid server URL", (await Assert.ThrowsAsync<DkronRefusal>(() => importer.PreviewAsync("old:8080", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.Contains("returned status 404", (await Assert.ThrowsAsync<DkronRefusal>(() => importer.PreviewAsync(there.Http.BaseAddress + "nothing", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("Cannot read jobs from", (await Assert.ThrowsAsync<DkronRefusal>(() => importer.PreviewAsync("http://127.0.0.1:1", CancellationToken.None))).Message, StringComparison.Ordinal);
     }
 }

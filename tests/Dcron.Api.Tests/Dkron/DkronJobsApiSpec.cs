@@ -13,7 +13,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Creating_a_job_returns_every_field_in_Dkron_order()
     {
-        var answer = await PostAsync("/v1/jobs", Minimal);
+        var answer = await PostAsync("/v1/jobs", MinimalJob);
 
         Assert.Equal(201, answer.Status);
         Assert.Equal("application/json; charset=utf-8", answer.ContentType);
@@ -29,7 +29,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Returns_empty_processors_as_an_empty_object()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
 
         Assert.Contains("\"processors\":{}", (await GetAsync("/v1/jobs/backup")).Text, StringComparison.Ordinal);
     }
@@ -41,7 +41,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("PUT", "/v1/jobs/anything")]
     public async Task Every_save_route_returns_201_with_the_location_of_the_job(string method, string path)
     {
-        var answer = await SendAsync(HttpMethod.Parse(method), path, Minimal);
+        var answer = await SendAsync(HttpMethod.Parse(method), path, MinimalJob);
 
         Assert.Equal((201, "/v1/jobs/backup"), (answer.Status, answer.Headers.Location!.ToString()));
     }
@@ -92,7 +92,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("2026-11-01T00:00:00Z", "2026-11-25T03:00:00Z")]
     public async Task Shows_a_future_start_time_as_the_next_run_time(string start, string next)
     {
-        await CreateAsync(Minimal.Replace("{\"name\"", $"{{\"starts_at\":\"{start}\",\"name\"", StringComparison.Ordinal));
+        await CreateAsync(MinimalJob.Replace("{\"name\"", $"{{\"starts_at\":\"{start}\",\"name\"", StringComparison.Ordinal));
 
         Assert.Equal(next, (await GetAsync("/v1/jobs/backup")).Json.GetProperty("next").GetString());
     }
@@ -140,7 +140,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("/v1/jobs/backup/run")]
     public async Task Runs_a_job_immediately_and_returns_200(string path)
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         var answer = await PostAsync(path);
 
         Assert.Equal((200, path), (answer.Status, answer.Headers.Location!.ToString()));
@@ -151,8 +151,8 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_slow_history_does_not_block_the_run_response()
     {
-        await CreateAsync(Minimal);
-        Client.KeepsExecutionsBack = true;
+        await CreateAsync(MinimalJob);
+        Client.HangsOnExecutionLookup = true;
         var running = PostAsync("/v1/jobs/backup/run");
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         while (!running.IsCompleted)
@@ -171,14 +171,14 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("?runoncreate")]
     public async Task Runs_a_new_job_for_any_value_of_runoncreate(string query)
     {
-        Assert.Equal(201, (await PostAsync("/v1/jobs" + query, Minimal)).Status);
+        Assert.Equal(201, (await PostAsync("/v1/jobs" + query, MinimalJob)).Status);
         Assert.Single(Client.Commands.OfType<JobCommand.Run>());
     }
 
     [Fact]
     public async Task Returns_the_reason_when_a_job_cannot_run()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         Client.Reply = new JobReply.Refused("no eligible node: no executor is up");
         var answer = await PostAsync("/v1/jobs/backup");
 
@@ -188,7 +188,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Toggles_between_disabled_and_enabled()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         var off = await PostAsync("/v1/jobs/backup/toggle");
         var on = await PostAsync("/v1/jobs/backup/toggle");
 
@@ -200,10 +200,10 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Toggling_preserves_a_concurrent_edit()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         foreach (var disabled in new[] { true, false })
         {
-            DescribeMeanwhile("backup", $"disabled: {disabled}");
+            EditDescriptionConcurrently("backup", $"disabled: {disabled}");
             var answer = await PostAsync("/v1/jobs/backup/toggle");
 
             Assert.Equal((disabled, $"disabled: {disabled}"), (answer.Json.GetProperty("disabled").GetBoolean(), DescriptionOf("backup")));
@@ -213,9 +213,9 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Enabling_a_job_skips_missed_runs()
     {
-        await CreateAsync(Minimal.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
+        await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
         Client.Commands.Clear();
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
 
         Assert.True(Client.Commands.Last() is JobCommand.Resume { SkipsMissed: true });
         Assert.All(Client.Commands.OfType<JobCommand.Put>(), put => Assert.Equal(MisfirePolicy.Default, put.Definition.Misfire));
@@ -229,8 +229,8 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [InlineData("/api/ops", """{"line": "dcron run backup"}""")]
     public async Task Does_not_suggest_retrying_a_non_idempotent_request(string path, string? body)
     {
-        await CreateAsync(Minimal);
-        Client.Overtake = _ => throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
+        await CreateAsync(MinimalJob);
+        Client.BeforeCommand = _ => throw new SchedulerUnavailableException("No scheduler responded. It is safe to retry.");
 
         var answer = await Host.SendAsync(HttpMethod.Post, path, body);
 
@@ -242,7 +242,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task A_new_disabled_job_has_no_due_time_until_it_is_paused()
     {
-        var job = await CreateAsync(Minimal.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
+        var job = await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"disabled\":true,\"name\"", StringComparison.Ordinal));
 
         Assert.True(job.GetProperty("disabled").GetBoolean());
         Assert.Equal("2026-11-25T03:00:00Z", job.GetProperty("next").GetString());
@@ -254,10 +254,10 @@ public sealed class DkronJobsApiSpec : DkronSpec
     {
         Assert.Equal("""{"paused":false}""", (await GetAsync("/v1/pause")).Text);
         Assert.Equal("""{"paused":true}""", (await PostAsync("/v1/pause")).Text);
-        var refused = await PostAsync("/v1/jobs", Minimal);
+        var refused = await PostAsync("/v1/jobs", MinimalJob);
         Assert.Equal((503, "New job submissions are currently paused"), (refused.Status, refused.Text));
         Assert.Equal("""{"paused":false}""", (await PostAsync("/v1/unpause")).Text);
-        Assert.Equal(201, (await PostAsync("/v1/jobs", Minimal)).Status);
+        Assert.Equal(201, (await PostAsync("/v1/jobs", MinimalJob)).Status);
     }
 
     [Fact]
@@ -267,7 +267,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
 
         foreach (var (method, path) in new[] { ("POST", "/v1/jobs"), ("GET", "/v1/jobs/backup"), ("DELETE", "/v1/jobs/backup"), ("POST", "/v1/jobs/backup") })
         {
-            var answer = await SendAsync(HttpMethod.Parse(method), path, method == "POST" ? Minimal : null);
+            var answer = await SendAsync(HttpMethod.Parse(method), path, method == "POST" ? MinimalJob : null);
             Assert.Equal((503, "no scheduler", "1"), (answer.Status, answer.Text, answer.Headers.RetryAfter!.ToString()));
         }
 
@@ -277,7 +277,7 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task An_edit_preserves_fields_that_only_the_native_API_has()
     {
-        KeepNative("native", job => job with
+        StoreNativeJob("native", job => job with
         {
             Description = "ours",
             OnLost = OnLost.Rerun,
@@ -297,14 +297,14 @@ public sealed class DkronJobsApiSpec : DkronSpec
     [Fact]
     public async Task Saving_a_job_only_advances_its_counters_and_timestamps()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         var view = (await Client.FindJobAsync(JobId.Of("backup"), default))!;
-        Client.Keep(view with
+        Client.SetJob(view with
         {
             Counters = new Counters(4, 1, FakeClient.Now, null),
             Last = [new LastOutcome(ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now), Outcome.Succeeded, "", FakeClient.Now)],
         });
-        var answer = await CreateAsync(Minimal.Replace("{\"name\"", "{\"success_count\":10,\"error_count\":0,\"last_error\":\"2026-01-01T00:00:00Z\",\"name\"", StringComparison.Ordinal));
+        var answer = await CreateAsync(MinimalJob.Replace("{\"name\"", "{\"success_count\":10,\"error_count\":0,\"last_error\":\"2026-01-01T00:00:00Z\",\"name\"", StringComparison.Ordinal));
 
         Assert.Equal((10, 1), (answer.GetProperty("success_count").GetInt32(), answer.GetProperty("error_count").GetInt32()));
         Assert.Equal(("success", "2026-01-01T00:00:00Z", "2026-11-24T07:00:00Z"), (answer.GetProperty("status").GetString(), answer.GetProperty("last_error").GetString(), answer.GetProperty("last_success").GetString()));

@@ -20,7 +20,7 @@ public sealed class DkronListSpec : DkronSpec
     [InlineData("""{"executor":"http","executor_config":{"method":"GET","url":"http://x","headers":"[null]"}}""")]
     public async Task Lists_a_job_whose_stored_Dkron_data_is_invalid(string carried)
     {
-        KeepNative("odd", job => job with { Foreign = job.Foreign.Add("dkron", carried) });
+        StoreNativeJob("odd", job => job with { Foreign = job.Foreign.Add("dkron", carried) });
 
         Assert.Equal("odd", Assert.Single((await GetAsync("/v1/jobs")).Json.EnumerateArray()).GetProperty("name").GetString());
     }
@@ -28,7 +28,7 @@ public sealed class DkronListSpec : DkronSpec
     [Fact]
     public async Task Does_not_evaluate_the_schedule_of_a_quarantined_job()
     {
-        Client.Keep(KeepNative("bad") with { Fault = "its schedule throws", Next = [] });
+        Client.SetJob(StoreNativeJob("bad") with { Fault = "its schedule throws", Next = [] });
 
         Assert.Equal("0001-01-01T00:00:00Z", (await GetAsync("/v1/jobs")).Json[0].GetProperty("next").GetString());
     }
@@ -57,7 +57,7 @@ public sealed class DkronListSpec : DkronSpec
     [InlineData("?_sort=schedule", "gamma,alpha,beta", 3)]
     public async Task Filters_sorts_and_paginates_jobs(string query, string names, int total)
     {
-        await FillAsync();
+        await CreateSampleJobsAsync();
         var answer = await GetAsync("/v1/jobs" + query);
 
         Assert.Equal(200, answer.Status);
@@ -79,7 +79,7 @@ public sealed class DkronListSpec : DkronSpec
     [InlineData("?pretty=false")]
     public async Task The_pretty_parameter_indents_by_four_spaces(string query)
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
 
         Assert.StartsWith("[\n    {\n        \"id\": \"backup\",\n", (await GetAsync("/v1/jobs" + query)).Text, StringComparison.Ordinal);
     }
@@ -94,7 +94,7 @@ public sealed class DkronListSpec : DkronSpec
         Assert.Equal("a && b <c >d é", JsonDocument.Parse(text).RootElement.GetProperty("executor_config").GetProperty("command").GetString());
     }
 
-    private async Task FillAsync()
+    private async Task CreateSampleJobsAsync()
     {
         await CreateAsync("""{"name":"beta","schedule":"@daily","disabled":true}""");
         await CreateAsync("""{"name":"alpha","schedule":"0 0 5 * * *","metadata":{"cron":"auto","team":"a"}}""");

@@ -6,14 +6,14 @@ public sealed class DkronMembersSpec : DkronSpec
 {
     [Fact]
     public async Task Health_reports_healthy_without_the_X_Whom_header() =>
-        Assert.Equal((200, """{"leader":true,"status":"healthy"}""", false), await AskHealthAsync());
+        Assert.Equal((200, """{"leader":true,"status":"healthy"}""", false), await GetHealthAsync());
 
     [Fact]
     public async Task Health_reports_healthy_and_not_leader_without_a_scheduler()
     {
         Client.Fault = new SchedulerUnavailableException("no scheduler");
 
-        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await AskHealthAsync());
+        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await GetHealthAsync());
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class DkronMembersSpec : DkronSpec
             throw new InvalidOperationException("The lookup was not cancelled in time.");
         };
 
-        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await AskHealthAsync());
+        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await GetHealthAsync());
     }
 
     [Theory]
@@ -114,7 +114,7 @@ public sealed class DkronMembersSpec : DkronSpec
         Assert.Equal(200, (await GetAsync("/health/live")).Status);
     }
 
-    private async Task<(int, string, bool)> AskHealthAsync()
+    private async Task<(int, string, bool)> GetHealthAsync()
     {
         var answer = await GetAsync("/health");
         return (answer.Status, answer.Text, answer.Headers.Contains("X-Whom"));

@@ -9,7 +9,7 @@ public sealed class DkronRestoreSpec : DkronSpec
     [Fact]
     public async Task Restores_jobs_from_the_output_of_the_job_list()
     {
-        await CreateAsync(Minimal);
+        await CreateAsync(MinimalJob);
         await CreateAsync("""{"name":"a-child","parent_job":"backup","executor":"shell","executor_config":{"command":"x"},"displayname":"Child"}""");
         await CreateAsync("""{"name":"kafka","schedule":"TZ=Asia/Tokyo 0 0 ~ 13 * 5","executor":"kafka","executor_config":{"topic":"x"},"processors":{"log":{"forward":"true"}},"tags":{"my_role":"db:1"},"disabled":true,"retries":3,"success_count":4}""");
         var backup = (await GetAsync("/v1/jobs")).Text;
@@ -35,7 +35,7 @@ public sealed class DkronRestoreSpec : DkronSpec
             Content-Type: multipart/form-data; boundary=------------------------5f1d0c6f3e6f0a53
             """,
             "--------------------------5f1d0c6f3e6f0a53\r\nContent-Disposition: form-data; name=\"file\"; filename=\"backup.json\"\r\n"
-            + "Content-Type: application/octet-stream\r\n\r\n[" + Minimal + "]\r\n--------------------------5f1d0c6f3e6f0a53--\r\n");
+            + "Content-Type: application/octet-stream\r\n\r\n[" + MinimalJob + "]\r\n--------------------------5f1d0c6f3e6f0a53--\r\n");
 
         Assert.Equal((200, "\"[\\\"success create backup\\\"]\""), (answer.Status, answer.Body));
     }

@@ -68,7 +68,7 @@ public sealed class DkronScheduleSpec
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));
 
         Assert.StartsWith("Job validation failed: can't parse job schedule: ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(message, DkronWording.Released(refusal.Message), StringComparison.Ordinal);
+        Assert.Contains(message, DkronWording.ToReleasedWording(refusal.Message), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -98,11 +98,11 @@ public sealed class DkronScheduleSpec
             var at = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero).AddSeconds(-1);
             var due = new List<int>();
             while (schedule.Next(at) is { } next && next.Minute == 0) due.Add((at = next).Second);
-            Assert.Equal(Enumerable.Range(0, 60).Where(s => items.Any(i => Names(i, s))), due);
+            Assert.Equal(Enumerable.Range(0, 60).Where(s => items.Any(i => MatchesSecond(i, s))), due);
         });
     }
 
-    private static bool Names(string item, int second)
+    private static bool MatchesSecond(string item, int second)
     {
         var parts = item.Split('/');
         var start = parts[0] is "*" or "?" ? 0 : int.Parse(parts[0]);

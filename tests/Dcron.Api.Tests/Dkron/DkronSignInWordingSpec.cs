@@ -37,13 +37,13 @@ public sealed class DkronSignInWordingSpec
         claims.TryAdd("exp", 7200);
         var jwt = scripted.Sign(claims.ToJsonString(), "dcron");
         if (how == "rotated") scripted.RotateKey();
-        using var provider = Provider(scripted.Issuer);
+        using var provider = CreateProvider(scripted.Issuer);
         var settings = new JwtSettings("dcron", TimeSpan.FromHours(2), "groups", Roles);
         var http = new DefaultHttpContext { Request = { Headers = { Authorization = "Bearer " + (how == "cut" ? jwt[..80] : jwt) } } };
 
         var proof = await new JwtAuthenticator(settings, provider, new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddHours(1))).AuthenticateAsync(http);
 
-        Assert.Equal(released, DkronWording.Released(proof!.Refusal!));
+        Assert.Equal(released, DkronWording.ToReleasedWording(proof!.Refusal!));
     }
 
     [Fact]
@@ -60,8 +60,8 @@ public sealed class DkronSignInWordingSpec
 
         async Task<string> ProblemAsync()
         {
-            using var provider = Provider(issuer);
-            return DkronWording.Released((await provider.ProblemAsync(TestContext.Current.CancellationToken))!);
+            using var provider = CreateProvider(issuer);
+            return DkronWording.ToReleasedWording((await provider.WhyUnavailableAsync(TestContext.Current.CancellationToken))!);
         }
     }
 
@@ -71,16 +71,16 @@ public sealed class DkronSignInWordingSpec
     [InlineData("server", "a person's certificate must have the extended key usage clientAuth, and not serverAuth as that of a node has")]
     public async Task Keeps_the_released_message_for_an_invalid_client_certificate(string how, string released)
     {
-        var (people, now) = (new PeopleAuthority(), TimeProvider.System.GetUtcNow());
-        using var certificate = (how == "foreign" ? new PeopleAuthority() : people).Issue("CN=eve", days: how == "expired" ? -1 : 1, serves: how == "server");
-        var settings = new ClientCertificateSettings([.. Pem.Certificates(people.Chain)], [], Roles);
+        var (people, now) = (new CompanyCertificateAuthority(), TimeProvider.System.GetUtcNow());
+        using var certificate = (how == "foreign" ? new CompanyCertificateAuthority() : people).Issue("CN=eve", days: how == "expired" ? -1 : 1, allowServerAuth: how == "server");
+        var settings = new ClientCertificateSettings([.. Pem.ReadCertificates(people.Chain)], [], Roles);
         var http = new DefaultHttpContext { Connection = { ClientCertificate = certificate } };
 
-        var proof = await new CertificateAuthenticator(settings, new OwnSite(ApiSettings.Loopback), new FakeTimeProvider(now)).AuthenticateAsync(http);
+        var proof = await new CertificateAuthenticator(settings, new NodeOrigin(ApiSettings.Loopback), new FakeTimeProvider(now)).AuthenticateAsync(http);
 
-        released = released.Replace("END", $"{Chains.EndOf(certificate):u}").Replace("NOW", $"{now:u}");
-        Assert.Equal($"The client 'eve' is not let in: {released}. Show another certificate, or a token.", DkronWording.Released(proof!.Refusal!));
+        released = released.Replace("END", $"{Chains.ValidUntil(certificate):u}").Replace("NOW", $"{now:u}");
+        Assert.Equal($"The client 'eve' is not let in: {released}. Show another certificate, or a token.", DkronWording.ToReleasedWording(proof!.Refusal!));
     }
 
-    private static OidcProvider Provider(string issuer) => new(new Uri(issuer), TimeProvider.System, NullLogger<OidcProvider>.Instance);
+    private static OidcProvider CreateProvider(string issuer) => new(new Uri(issuer), TimeProvider.System, NullLogger<OidcProvider>.Instance);
 }

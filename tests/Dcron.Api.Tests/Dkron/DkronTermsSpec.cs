@@ -20,13 +20,13 @@ public sealed class DkronTermsSpec
     [InlineData("", "", null)]
     public void Reads_tags_with_counts(string tags, string wanted, int? nodes)
     {
-        Assert.Equal(new Target(Map(wanted), nodes), DkronTags.Read(Map(tags), known: _ => false));
+        Assert.Equal(new Target(ParseTags(wanted), nodes), DkronTags.Read(ParseTags(tags), known: _ => false));
     }
 
     [Fact]
     public void Keeps_a_built_in_Dkron_tag_if_a_node_has_it()
     {
-        Assert.Equal(new Target(Map("dc=dc1"), 1), DkronTags.Read(Map("dc=dc1:1"), known: tag => tag == "dc"));
+        Assert.Equal(new Target(ParseTags("dc=dc1"), 1), DkronTags.Read(ParseTags("dc=dc1:1"), known: tag => tag == "dc"));
     }
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class DkronTermsSpec
     [InlineData("a=x:-1")]
     public void Rejects_a_node_count_that_selects_no_node(string tags)
     {
-        Assert.Contains("never run", Assert.Throws<DkronRefusal>(() => DkronTags.Read(Map(tags), known: _ => false)).Message, StringComparison.Ordinal);
+        Assert.Contains("never run", Assert.Throws<DkronRefusal>(() => DkronTags.Read(ParseTags(tags), known: _ => false)).Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -132,6 +132,6 @@ public sealed class DkronTermsSpec
         Assert.Equal(words, ShellWords.Split(ShellWords.Join(words), out _));
     }
 
-    private static ImmutableSortedDictionary<string, string> Map(string pairs) =>
+    private static ImmutableSortedDictionary<string, string> ParseTags(string pairs) =>
         pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(p => p.Split('=', 2)).ToImmutableSortedDictionary(p => p[0], p => p[1], StringComparer.Ordinal);
 }

@@ -18,10 +18,10 @@ namespace Dcron.Api.Tests.Dkron;
 /// </summary>
 public sealed class DkronWordingSpec : DkronSpec
 {
-    private const string Http = """{"executor": "http", "executor_config": {"method": "GET", """;
-    private const string Ours = """{"metadata": {"team": "a"}, """;
-    private const string Ci = "'ci' is editor of jobs with team=a, and ";
-    private const string Unknown = "This cluster does not know the token: it is of another cluster, or ended more than a week ago. Ask for a new one.";
+    private const string HttpJobPrefix = """{"executor": "http", "executor_config": {"method": "GET", """;
+    private const string TeamJobPrefix = """{"metadata": {"team": "a"}, """;
+    private const string ScopeErrorPrefix = "'ci' is editor of jobs with team=a, and ";
+    private const string UnknownTokenMessage = "This cluster does not know the token: it is of another cluster, or ended more than a week ago. Ask for a new one.";
 
     private static readonly JobLabel Team = new("team", "a");
 
@@ -39,24 +39,24 @@ public sealed class DkronWordingSpec : DkronSpec
         "work.executor is how a node shows a kind of work that is newer than it; export the job from a node that knows the kind")]
     [InlineData("""{"executor": "http", "executor_config": {"method": "CONNECT", "url": "https://example.org"}}""",
         "work.method is not a method of HTTP, which is upper-case letters (and not CONNECT)")]
-    [InlineData(Http + """ "url": "https://ü:p@example.org"}}""",
+    [InlineData(HttpJobPrefix + """ "url": "https://ü:p@example.org"}}""",
         "work.url must not hold a user or password, which would not be sent; use an Authorization header")]
-    [InlineData(Http + """ "url": "https://example.org", "headers": "[\"a(b: c\"]"}}""", "work.headers.a(b is not the name of a header")]
-    [InlineData(Http + """ "url": "https://u:p@example.org", "headers": "[\"authorization: c\"]"}}""",
+    [InlineData(HttpJobPrefix + """ "url": "https://example.org", "headers": "[\"a(b: c\"]"}}""", "work.headers.a(b is not the name of a header")]
+    [InlineData(HttpJobPrefix + """ "url": "https://u:p@example.org", "headers": "[\"authorization: c\"]"}}""",
         "work.headers.authorization is given twice, in different case; keep one")]
-    [InlineData(Http + """ "url": "https://example.org", "tlsCertificateKeyFile": "/k.pem"}}""", "work.tls.certificateFile is missing; keyFile is its key")]
-    public async Task Invalid_job(string members, string released) =>
-        Assert.Equal($"Job validation failed: {released}.", (await PostAsync("/v1/jobs", Job(members))).Text);
+    [InlineData(HttpJobPrefix + """ "url": "https://example.org", "tlsCertificateKeyFile": "/k.pem"}}""", "work.tls.certificateFile is missing; keyFile is its key")]
+    public async Task Keeps_the_released_message_for_an_invalid_job(string members, string released) =>
+        Assert.Equal($"Job validation failed: {released}.", (await PostAsync("/v1/jobs", BuildJobJson(members))).Text);
 
     [Fact]
     public async Task Keeps_the_released_message_for_too_many_labels_or_a_control_character()
     {
         var labels = string.Join(',', Enumerable.Range(0, 201).Select(i => $"\"l{i}\": \"v\""));
 
-        await Invalid_job($"{{\"metadata\": {{{labels}}}}}", "labels must not have more than 200 members");
+        await Keeps_the_released_message_for_an_invalid_job($"{{\"metadata\": {{{labels}}}}}", "labels must not have more than 200 members");
         Assert.EndsWith(
             " is not the name of a variable, which is not empty and has no '=' or control character.",
-            (await PostAsync("/v1/jobs", Job("""{"executor_config": {"command": "x", "env": "a\tb=c"}}"""))).Text, StringComparison.Ordinal);
+            (await PostAsync("/v1/jobs", BuildJobJson("""{"executor_config": {"command": "x", "env": "a\tb=c"}}"""))).Text, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -64,8 +64,8 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("eu", """{"executor": "noop"}""", "inputs are variables of a process, and noop work has none")]
     public Task Keeps_the_released_message_for_an_invalid_edit_of_a_job_with_inputs(string? value, string members, string released)
     {
-        KeepNative("backup", job => job with { Inputs = [new JobInput("region", InputKind.Text) { Default = value }] });
-        return Invalid_job(members, released);
+        StoreNativeJob("backup", job => job with { Inputs = [new JobInput("region", InputKind.Text) { Default = value }] });
+        return Keeps_the_released_message_for_an_invalid_job(members, released);
     }
 
     [Theory]
@@ -82,13 +82,13 @@ public sealed class DkronWordingSpec : DkronSpec
     {
         Client.Fault = new SchedulerUnavailableException(current);
 
-        Assert.Contains(released, (await PostAsync("/v1/jobs", Job("{}"))).Text, StringComparison.Ordinal);
+        Assert.Contains(released, (await PostAsync("/v1/jobs", BuildJobJson("{}"))).Text, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Keeps_the_released_note_for_a_rejected_restore()
     {
-        using var form = new MultipartFormDataContent { { new StringContent($"[{Job("""{"schedule": "0 0 0 30 2 *"}""")}]"), "file", "backup.json" } };
+        using var form = new MultipartFormDataContent { { new StringContent($"[{BuildJobJson("""{"schedule": "0 0 0 30 2 *"}""")}]"), "file", "backup.json" } };
 
         Assert.Equal(
             "Job validation failed: can't parse job schedule: '0 0 0 30 2 *' is never due: no day is in all of its fields.",
@@ -107,16 +107,16 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("cut", "The token is cut short. Copy the whole of it again: it is one word.")]
     [InlineData("mistyped", "The token is damaged: its checksum does not fit. Copy it again, and nothing around it.")]
     [InlineData("invitation", "This is an invitation, good for 'dcrond join' alone. The API takes a token of 'dcron token create'.")]
-    [InlineData("unknown", Unknown)]
-    [InlineData("repeated", "10 attempts from this address have failed within a minute. " + Unknown)]
+    [InlineData("unknown", UnknownTokenMessage)]
+    [InlineData("repeated", "10 attempts from this address have failed within a minute. " + UnknownTokenMessage)]
     [InlineData("revoked", "The token 'ci' was revoked at 2026-11-24T07:00:00Z. Have a new one made: dcron token create NAME --role viewer")]
     [InlineData("expired", "The token 'ci' expired at 2026-11-24T08:00:00Z; by this node's clock it is 2026-11-25T07:00:00Z. "
         + "Have a new one made: dcron token create NAME --role viewer")]
     public async Task Keeps_the_released_message_for_an_invalid_token(string how, string released)
     {
-        await using var host = await AuthenticatingAsync(Role.Viewer);
+        await using var host = await StartHostWithTokenAsync(Role.Viewer);
         if (how == "expired") host.Client.Tokens.Clock.Advance(TimeSpan.FromDays(1));
-        if (how == "revoked") await host.Client.Tokens.SendAsync(new TokenCommand.Revoke(Caller.Anybody, "ci"), default);
+        if (how == "revoked") await host.Client.Tokens.SendAsync(new TokenCommand.Revoke(Caller.Anonymous, "ci"), default);
         var text = how switch
         {
             "none" => "",
@@ -140,9 +140,9 @@ public sealed class DkronWordingSpec : DkronSpec
     {
         var tokens = new FakeTokens();
         using var access = new CallerContext(new AccessSettings(Required: true), tokens.Copy, tokens.Clock);
-        access.Enter(new Caller(CallerKind.Machine, "ci", Role.Viewer, []) { TokenId = tokenId, ExpiresAt = FakeClient.Now }, "127.0.0.1", "dkron");
+        access.SetCaller(new Caller(CallerKind.Machine, "ci", Role.Viewer, []) { TokenId = tokenId, ExpiresAt = FakeClient.Now }, "127.0.0.1", "dkron");
 
-        Assert.Equal(released, DkronWording.Released(Assert.ThrowsAny<Exception>(() => access.Demand(Right.See)).Message));
+        Assert.Equal(released, DkronWording.ToReleasedWording(Assert.ThrowsAny<Exception>(() => access.Demand(Right.See)).Message));
     }
 
     [Theory]
@@ -152,21 +152,21 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("POST /v1/leave", "manage nodes and the tokens of others, or read log and audit. That takes the role administrator, not limited to labels")]
     public async Task Keeps_the_released_message_for_a_missing_role(string request, string released)
     {
-        await using var host = await AuthenticatingAsync(Role.Viewer);
+        await using var host = await StartHostWithTokenAsync(Role.Viewer);
 
         Assert.Equal($"'ci' is viewer, and may not {released}: ask an administrator.", await CallAsync(host, request));
     }
 
     [Theory]
-    [InlineData("POST /v1/jobs", "{}", Ci + "job 'backup' would be none of these. Add that to its labels.")]
-    [InlineData("POST /v1/jobs", Ours + """ "name": "theirs"}""",
+    [InlineData("POST /v1/jobs", "{}", ScopeErrorPrefix + "job 'backup' would be none of these. Add that to its labels.")]
+    [InlineData("POST /v1/jobs", TeamJobPrefix + """ "name": "theirs"}""",
         "Job validation failed: the name 'theirs' is taken by a job that 'ci' may not change; take another.")]
-    [InlineData("POST /v1/jobs?dryrun", Ours + """ "parent_job": "theirs"}""",
-        Ci + "'theirs' is none of these. Ask an editor of both to let 'backup' run after it.")]
-    [InlineData("POST /v1/jobs", Ours + """ "executor_config": {"command": "x", "env": "A=***"}}""",
+    [InlineData("POST /v1/jobs?dryrun", TeamJobPrefix + """ "parent_job": "theirs"}""",
+        ScopeErrorPrefix + "'theirs' is none of these. Ask an editor of both to let 'backup' run after it.")]
+    [InlineData("POST /v1/jobs", TeamJobPrefix + """ "executor_config": {"command": "x", "env": "A=***"}}""",
         "Job validation failed: job 'backup' has '***' for work.environment.A, as viewers and operators see it; "
         + "write the values, or export it as an editor.")]
-    [InlineData("POST /v1/jobs", Ours + """ "owner_email": "a@example.com"}""",
+    [InlineData("POST /v1/jobs", TeamJobPrefix + """ "owner_email": "a@example.com"}""",
         "'ci' may not give job 'backup' an owner.email other than a plain address at example.org (dcron.auth.limited). Ask an editor of all jobs.")]
     [InlineData("POST /v1/jobs/ours", null,
         "All jobs are paused, and 'ci' may not run one meanwhile (dcron.auth.limited.run-during-pause). Wait, or ask an administrator.")]
@@ -176,41 +176,41 @@ public sealed class DkronWordingSpec : DkronSpec
     [InlineData("GET /v1/stats", null, "Within labels the runs of 200 jobs at most are counted together. Name a job.")]
     public async Task Keeps_the_released_message_for_label_scope_and_restriction_errors(string request, string? members, string released)
     {
-        await using var host = await AuthenticatingAsync(Role.Editor, Team);
-        var (theirs, ours) = (KeepNative("theirs"), JobId.Of("ours"));
-        host.Client.Keep(theirs);
+        await using var host = await StartHostWithTokenAsync(Role.Editor, Team);
+        var (theirs, ours) = (StoreNativeJob("theirs"), JobId.Of("ours"));
+        host.Client.SetJob(theirs);
         foreach (var name in Enumerable.Range(0, 200).Select(i => JobId.Of($"ours-{i}")).Append(ours))
-            host.Client.Keep(theirs with
+            host.Client.SetJob(theirs with
             {
                 Definition = theirs.Definition with { Name = name, Labels = theirs.Definition.Labels.Add(Team.Name, Team.Value) },
                 Pause = new Pause(FakeClient.Now, "") { By = "root", ByAdministrator = true },
             });
-        host.Client.Deleted[ours] = new DeletedJob(ours, FakeClient.Now, null, [EarlierDefinition.Of(1, FakeClient.Now, theirs.Definition)]);
+        host.Client.Deleted[ours] = new DeletedJob(ours, FakeClient.Now, null, [EarlierDefinition.Create(1, FakeClient.Now, theirs.Definition)]);
         host.Client.Pauses.Add(new PauseRule(null, "", "", FakeClient.Now, null));
 
         Assert.Equal(released, await CallAsync(host, request, members));
     }
 
-    private static string Job(string members)
+    private static string BuildJobJson(string members)
     {
-        var job = JsonNode.Parse(Minimal)!;
+        var job = JsonNode.Parse(MinimalJob)!;
         foreach (var (name, value) in JsonNode.Parse(members)!.AsObject()) job[name] = value?.DeepClone();
         return job.ToJsonString();
     }
 
-    private async Task<ApiHost> AuthenticatingAsync(Role role, params JobLabel[] labels)
+    private async Task<ApiHost> StartHostWithTokenAsync(Role role, params JobLabel[] labels)
     {
         var restrictions = new Restrictions { ProtectAdminPauses = true, RunDuringPause = false, OwnerEmailDomains = ["example.org"] };
         var client = new FakeClient { Access = new AccessSettings(Required: true) { Restrictions = restrictions } };
         var request = new TokenRequest("ci", role, [.. labels], TimeSpan.FromHours(1));
-        await client.Tokens.SendAsync(new TokenCommand.Create(Caller.Anybody, token.Id, token.Hash, request), default);
-        return await ApiHost.OverAsync(client);
+        await client.Tokens.SendAsync(new TokenCommand.Create(Caller.Anonymous, token.Id, token.Hash, request), default);
+        return await ApiHost.StartWithClientAsync(client);
     }
 
     private async Task<string> CallAsync(ApiHost host, string request, string? members = null, string? bearer = null)
     {
         var (method, path) = (HttpMethod.Parse(request.Split(' ')[0]), request.Split(' ')[1]);
-        var body = members is null ? null : ApiHost.Json(Encoding.UTF8.GetBytes(Job(members)));
+        var body = members is null ? null : ApiHost.Json(Encoding.UTF8.GetBytes(BuildJobJson(members)));
         return (await host.SendAsync(method, path, body, sent => sent.Headers.TryAddWithoutValidation("X-Dkron-Token", bearer ?? token.Text))).Text;
     }
 }

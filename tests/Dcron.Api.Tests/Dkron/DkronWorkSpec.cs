@@ -11,7 +11,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [Fact]
     public async Task Runs_a_command_in_a_shell_when_the_shell_key_is_true()
     {
-        var job = await DefineAsync("shell", """{"command":"a | b","shell":"true","env":"A=1,B=x=y","cwd":"/srv","timeout":"90s","payload":"aGk=","su":"www-data"}""");
+        var job = await SaveJobAsync("shell", """{"command":"a | b","shell":"true","env":"A=1,B=x=y","cwd":"/srv","timeout":"90s","payload":"aGk=","su":"www-data"}""");
         var work = Assert.IsType<ShellWork>(job.Work);
 
         Assert.Equal(("a | b", "/srv", "www-data", "hi", TimeSpan.FromSeconds(90)), (work.Command, work.WorkingDirectory, work.User, work.Stdin, job.Timeout));
@@ -25,7 +25,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("""{"command":"echo 'a b' c","shell":"","env":"","cwd":"","timeout":"","mem_limit_kb":"","project":"","allowed_exitcodes":""}""")]
     public async Task Splits_the_command_into_arguments_when_the_shell_key_is_not_true(string config)
     {
-        Assert.Equal(["echo", "a b", "c"], Assert.IsType<ShellWork>((await DefineAsync("shell", config)).Work).Arguments);
+        Assert.Equal(["echo", "a b", "c"], Assert.IsType<ShellWork>((await SaveJobAsync("shell", config)).Work).Arguments);
     }
 
     [Theory]
@@ -34,7 +34,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("0s", null)]
     public async Task Maps_the_timeout_key_to_the_job_timeout(string timeout, int? seconds)
     {
-        Assert.Equal(seconds, (int?)(await DefineAsync("shell", $$"""{"command":"x","timeout":"{{timeout}}"}""")).Timeout?.TotalSeconds);
+        Assert.Equal(seconds, (int?)(await SaveJobAsync("shell", $$"""{"command":"x","timeout":"{{timeout}}"}""")).Timeout?.TotalSeconds);
     }
 
     [Theory]
@@ -45,13 +45,13 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("0", null)]
     public async Task Maps_the_mem_limit_key_to_the_memory_limit(string limit, long? bytes)
     {
-        Assert.Equal(bytes, ((ShellWork)(await DefineAsync("shell", $$"""{"command":"x","mem_limit":"{{limit}}"}""")).Work).MemoryLimit);
+        Assert.Equal(bytes, ((ShellWork)(await SaveJobAsync("shell", $$"""{"command":"x","mem_limit":"{{limit}}"}""")).Work).MemoryLimit);
     }
 
     [Fact]
     public async Task Maps_every_key_of_the_HTTP_executor()
     {
-        var job = await DefineAsync("http", """
+        var job = await SaveJobAsync("http", """
             {"method":"post","url":"https://example.org/x","headers":"[\"X-A: b:c\",\"Accept: text/plain\"]","body":"{}","timeout":"7","expectCode":"200,206","expectBody":"^ok",
              "debug":"true","tlsNoVerifyPeer":"false","tlsCertificateFile":"/c.pem","tlsCertificateKeyFile":"/k.pem","tlsRootCAsFile":"/ca.pem"}
             """);
@@ -68,19 +68,19 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("""{"method":"GET","url":"http://example.org","expectCode":"","timeout":"soon"}""")]
     public async Task HTTP_jobs_default_to_any_status_and_a_30_second_timeout(string config)
     {
-        var job = await DefineAsync("http", config);
+        var job = await SaveJobAsync("http", config);
 
         Assert.Equal((true, TimeSpan.FromSeconds(30)), (((HttpWork)job.Work).AnyStatus, job.Timeout));
     }
 
     [Fact]
     public async Task Parses_expectCode_with_any_separator() =>
-        Assert.Equal([200, 201], ((HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://x","expectCode":"200;201"}""")).Work).ExpectedStatus);
+        Assert.Equal([200, 201], ((HttpWork)(await SaveJobAsync("http", """{"method":"GET","url":"http://x","expectCode":"200;201"}""")).Work).ExpectedStatus);
 
     [Fact]
     public async Task Drops_unparsable_headers_and_warns_in_the_output()
     {
-        var work = (HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://x","headers":"Content-Type:application/json,User-Agent:Dkron"}""")).Work;
+        var work = (HttpWork)(await SaveJobAsync("http", """{"method":"GET","url":"http://x","headers":"Content-Type:application/json,User-Agent:Dkron"}""")).Work;
 
         Assert.Empty(work.Headers);
         Assert.Contains("the request is sent without headers", work.Remark, StringComparison.Ordinal);
@@ -90,18 +90,18 @@ public sealed class DkronWorkSpec : DkronSpec
     public async Task Saving_again_reparses_work_that_an_earlier_release_could_not_run()
     {
         const string config = """{"method":"GET","url":"http://x","headers":"a:b"}""";
-        await CreateAsync(Job("http", config));
+        await CreateAsync(BuildJobJson("http", config));
         var view = (await Client.FindJobAsync(JobId.Of("j"), default))!;
-        var refused = new ForeignWork { Executor = "http", Config = Map(System.Text.Json.JsonDocument.Parse(config).RootElement), Reason = "an earlier release could not run it" };
-        Client.Keep(view with { Definition = view.Definition with { Work = refused } });
+        var refused = new ForeignWork { Executor = "http", Config = ToDictionary(System.Text.Json.JsonDocument.Parse(config).RootElement), Reason = "an earlier release could not run it" };
+        Client.SetJob(view with { Definition = view.Definition with { Work = refused } });
 
-        Assert.IsType<HttpWork>((await DefineAsync("http", config)).Work);
+        Assert.IsType<HttpWork>((await SaveJobAsync("http", config)).Work);
     }
 
     [Fact]
     public async Task Moves_URL_credentials_to_an_Authorization_header()
     {
-        var work = (HttpWork)(await DefineAsync("http", """{"method":"GET","url":"http://me:p%40ss@example.org/x"}""")).Work;
+        var work = (HttpWork)(await SaveJobAsync("http", """{"method":"GET","url":"http://me:p%40ss@example.org/x"}""")).Work;
 
         Assert.Equal(("http://example.org/x", "Basic bWU6cEBzcw=="), (work.Url, work.Headers["Authorization"]));
     }
@@ -122,7 +122,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("http", """{"method":"GET","url":"http://x","expectCode":"2xx"}""", "executor http: expectCode '2xx' names no status code")]
     public async Task Accepts_an_unrunnable_executor_config_and_records_the_failure_reason(string executor, string config, string reason)
     {
-        Assert.Equal(reason, Assert.IsType<ForeignWork>((await DefineAsync(executor, config)).Work).Reason);
+        Assert.Equal(reason, Assert.IsType<ForeignWork>((await SaveJobAsync(executor, config)).Work).Reason);
     }
 
     [Theory]
@@ -131,7 +131,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("""{"command":"x","env":"DCRON_JOB=x"}""", "is set by Dcron itself")]
     public async Task Rejects_executor_settings_that_cannot_be_honored(string config, string message)
     {
-        var answer = await PostAsync("/v1/jobs", Job("shell", config));
+        var answer = await PostAsync("/v1/jobs", BuildJobJson("shell", config));
 
         Assert.Equal(400, answer.Status);
         Assert.Contains(message, answer.Text, StringComparison.Ordinal);
@@ -140,7 +140,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [Fact]
     public async Task Returns_notes_for_settings_that_have_no_effect()
     {
-        var answer = await PostAsync("/v1/jobs", Job("shell", """{"command":"a | b","mem_limit":"512MB"}""").Replace("{\"name\"", "{\"processors\":{\"slack\":{},\"files\":{\"log_dir\":\"logs\"}},\"name\"", StringComparison.Ordinal));
+        var answer = await PostAsync("/v1/jobs", BuildJobJson("shell", """{"command":"a | b","mem_limit":"512MB"}""").Replace("{\"name\"", "{\"processors\":{\"slack\":{},\"files\":{\"log_dir\":\"logs\"}},\"name\"", StringComparison.Ordinal));
 
         var notes = string.Join('\n', answer.Headers.GetValues("X-Dcron-Note"));
         foreach (var word in new[] { "cut at '|'", "processor slack", "'logs' is no absolute path" }) Assert.Contains(word, notes, StringComparison.Ordinal);
@@ -152,31 +152,31 @@ public sealed class DkronWorkSpec : DkronSpec
     [InlineData("rabbitmq", """{"queue.name":"q","message.body":"x"}""")]
     public async Task Returns_every_executor_config_key_unchanged(string executor, string config)
     {
-        await CreateAsync(Job(executor, config));
+        await CreateAsync(BuildJobJson(executor, config));
         var read = (await GetAsync("/v1/jobs/j")).Json;
 
         Assert.Equal(executor, read.GetProperty("executor").GetString());
-        Assert.Equal(Map(System.Text.Json.JsonDocument.Parse(config).RootElement), Map(read.GetProperty("executor_config")));
+        Assert.Equal(ToDictionary(System.Text.Json.JsonDocument.Parse(config).RootElement), ToDictionary(read.GetProperty("executor_config")));
     }
 
     [Fact]
     public async Task Executor_config_reflects_an_edit_through_the_native_API()
     {
-        await CreateAsync(Job("shell", """{"command":"old","unknown":"kept"}"""));
+        await CreateAsync(BuildJobJson("shell", """{"command":"old","unknown":"kept"}"""));
         var view = (await Client.FindJobAsync(JobId.Of("j"), default))!;
-        Client.Keep(view with { Definition = view.Definition with { Work = new ShellWork { Command = "new" } } });
+        Client.SetJob(view with { Definition = view.Definition with { Work = new ShellWork { Command = "new" } } });
 
         Assert.Equal("""{"command":"new","shell":"true"}""", (await GetAsync("/v1/jobs/j")).Json.GetProperty("executor_config").GetRawText());
     }
 
-    private async Task<JobDefinition> DefineAsync(string executor, string config)
+    private async Task<JobDefinition> SaveJobAsync(string executor, string config)
     {
-        await CreateAsync(Job(executor, config));
-        return Stored("j");
+        await CreateAsync(BuildJobJson(executor, config));
+        return LastSavedDefinition("j");
     }
 
-    private static string Job(string executor, string config) => $$"""{"name":"j","schedule":"@daily","executor":"{{executor}}","executor_config":{{config}}}""";
+    private static string BuildJobJson(string executor, string config) => $$"""{"name":"j","schedule":"@daily","executor":"{{executor}}","executor_config":{{config}}}""";
 
-    private static ImmutableSortedDictionary<string, string> Map(System.Text.Json.JsonElement json) =>
+    private static ImmutableSortedDictionary<string, string> ToDictionary(System.Text.Json.JsonElement json) =>
         json.EnumerateObject().ToImmutableSortedDictionary(m => m.Name, m => m.Value.GetString()!);
 }

@@ -42,7 +42,7 @@ public sealed class MetricsEndpointSpec
     {
         var (client, name) = (new FakeClient(), JobId.Of("stranded"));
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() };
-        client.Keep(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        client.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
         client.Nodes = [new("a", "", ["api"], job.Target.Tags, "up", 0, 0, 0, TimeSpan.Zero)];
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");

@@ -129,5 +129,5 @@ public sealed class OpsApiSpec : ApiSpec
         return answer.Text;
     }
 
-    private Task<Answer> SendAsync(string line) => Host.SendAsync(HttpMethod.Post, "/api/ops", $$"""{"line":{{System.Text.Json.JsonSerializer.Serialize(line)}}}""");
+    private Task<BufferedResponse> SendAsync(string line) => Host.SendAsync(HttpMethod.Post, "/api/ops", $$"""{"line":{{System.Text.Json.JsonSerializer.Serialize(line)}}}""");
 }

@@ -11,12 +11,12 @@ namespace Dcron.Api.Tests.Recorded;
 /// </summary>
 public sealed class RecordedApiSpec : ApiSpec
 {
-    private const string Folder = "tests/Dcron.Api.Tests/Recorded";
+    private const string RecordingsDirectory = "tests/Dcron.Api.Tests/Recorded";
 
     [Fact]
     public Task Minimal_responses_match_the_recording()
     {
-        ApiWorld.Fill(Client);
+        ApiWorld.Reset(Client);
         return ReplayAsync("minimal.txt");
     }
 
@@ -30,7 +30,7 @@ public sealed class RecordedApiSpec : ApiSpec
     [Fact]
     public void Every_operation_that_returns_JSON_has_a_recorded_success()
     {
-        var lines = Read("minimal.txt").Concat(Read("rich.txt")).ToList();
+        var lines = ReadRecording("minimal.txt").Concat(ReadRecording("rich.txt")).ToList();
         var succeeded = lines.Where((_, i) => lines.ElementAtOrDefault(i + 1) is ['<', ' ', '2', ..])
             .Select(line => line.Split(' ', '?')).Where(words => words[0] == ">").ToList();
 
@@ -40,7 +40,7 @@ public sealed class RecordedApiSpec : ApiSpec
 
         Assert.True(
             missing.Count == 0,
-            $"Add a line '> METHOD PATH [BODY]' to {Folder}/minimal.txt, and then its recorded response, for: {string.Join(", ", missing)}");
+            $"Add a line '> METHOD PATH [BODY]' to {RecordingsDirectory}/minimal.txt, and then its recorded response, for: {string.Join(", ", missing)}");
     }
 
     [Fact]
@@ -48,7 +48,7 @@ public sealed class RecordedApiSpec : ApiSpec
     {
         var schemas = Host.Contract.Document["components"]!["schemas"]!.AsObject().OrderBy(schema => schema.Key, StringComparer.Ordinal);
 
-        Compare("schemas.txt", [.. schemas.Select(schema => IsJobDocument(schema.Key) ? schema.Key : $"{schema.Key} = {Shape(schema.Value!)}")]);
+        AssertMatchesRecording("schemas.txt", [.. schemas.Select(schema => IsJobDocument(schema.Key) ? schema.Key : $"{schema.Key} = {FormatSchema(schema.Value!)}")]);
     }
 
     // DocumentSchemaSpec compares these with their reader, so a new job field needs no edit here.
@@ -56,7 +56,7 @@ public sealed class RecordedApiSpec : ApiSpec
         name is "JobDocument" or "PreviewRequest" or "ConnectorTls" || name.EndsWith("Work", StringComparison.Ordinal);
 
     // Renders the validation keywords of a schema. A question mark denotes an optional member.
-    private static string Shape(JsonNode node)
+    private static string FormatSchema(JsonNode node)
     {
         if (node is not JsonObject schema) return node.ToJsonString();
         var required = schema["required"]?.AsArray().Select(name => (string)name!).ToList() ?? [];
@@ -68,10 +68,10 @@ public sealed class RecordedApiSpec : ApiSpec
             "type" when schema.ContainsKey("enum") => "",
             "type" => part.Value is JsonArray types ? string.Join('|', types) : (string)part.Value!,
             "enum" => $"({string.Join('|', part.Value!.AsArray())})",
-            "items" or "additionalProperties" => $"of {Shape(part.Value!)}",
-            "allOf" or "anyOf" or "oneOf" => $"{part.Key}({string.Join(", ", part.Value!.AsArray().Select(one => Shape(one!)))})",
+            "items" or "additionalProperties" => $"of {FormatSchema(part.Value!)}",
+            "allOf" or "anyOf" or "oneOf" => $"{part.Key}({string.Join(", ", part.Value!.AsArray().Select(one => FormatSchema(one!)))})",
             "properties" => "{" + string.Join(", ", members.OrderBy(member => member.Key, StringComparer.Ordinal)
-                .Select(member => $"{member.Key}{(required.Contains(member.Key) ? "" : "?")}: {Shape(member.Value!)}")) + "}",
+                .Select(member => $"{member.Key}{(required.Contains(member.Key) ? "" : "?")}: {FormatSchema(member.Value!)}")) + "}",
             "required" => string.Join(' ', required.Where(name => !members.ContainsKey(name)).Select(name => $"requires {name}")),
             _ => $"{part.Key}={part.Value}",
         });
@@ -81,7 +81,7 @@ public sealed class RecordedApiSpec : ApiSpec
     private async Task ReplayAsync(string file)
     {
         var (actual, options) = (new List<string>(), new List<string>());
-        foreach (var line in Read(file).Where(line => !line.StartsWith('<')))
+        foreach (var line in ReadRecording(file).Where(line => !line.StartsWith('<')))
         {
             actual.Add(line);
             if (line is ['+' or '~', ..]) options.Add(line);
@@ -90,7 +90,7 @@ public sealed class RecordedApiSpec : ApiSpec
             options.Clear();
         }
 
-        Compare(file, actual);
+        AssertMatchesRecording(file, actual);
     }
 
     private async Task<string> SendAsync(string[] request, List<string> options)
@@ -110,17 +110,17 @@ public sealed class RecordedApiSpec : ApiSpec
     private static string Mask(string json, string member) =>
         Regex.Replace(json, $@"""{member}"":""(\\.|[^""\\])+""", $@"""{member}"":""*""", RegexOptions.NonBacktracking);
 
-    private static string[] Read(string file) => File.ReadAllLines(Repository.PathOf($"{Folder}/{file}"));
+    private static string[] ReadRecording(string file) => File.ReadAllLines(Repository.PathOf($"{RecordingsDirectory}/{file}"));
 
-    private static void Compare(string file, List<string> actual)
+    private static void AssertMatchesRecording(string file, List<string> actual)
     {
-        var recorded = Read(file);
+        var recorded = ReadRecording(file);
         if (recorded.SequenceEqual(actual)) return;
         var path = Path.Combine(AppContext.BaseDirectory, "actual-" + file);
         File.WriteAllText(path, string.Join('\n', actual) + "\n");
         var line = recorded.TakeWhile((text, i) => text == actual.ElementAtOrDefault(i)).Count();
         Assert.Fail($"""
-            Line {line + 1} differs. If the change is intended and breaks no client, copy {path} to {Folder}/{file}.
+            Line {line + 1} differs. If the change is intended and breaks no client, copy {path} to {RecordingsDirectory}/{file}.
             recorded: {recorded.ElementAtOrDefault(line)}
             actual:   {actual.ElementAtOrDefault(line)}
             """);

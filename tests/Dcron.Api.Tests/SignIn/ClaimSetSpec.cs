@@ -15,5 +15,5 @@ public sealed class ClaimSetSpec
     [InlineData("""{"email": "a@example.org", "email_verified": false}""", "email", "")]
     [InlineData("""{"email": "a@example.org"}""", "email", "")]
     public void Finds_the_values_of_a_claim(string document, string claim, string values) =>
-        Assert.Equal(values, string.Join('|', new ClaimSet(JsonElement.Parse(document)).All(claim)));
+        Assert.Equal(values, string.Join('|', new ClaimSet(JsonElement.Parse(document)).GetValues(claim)));
 }

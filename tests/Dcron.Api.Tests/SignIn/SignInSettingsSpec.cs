@@ -2,7 +2,7 @@ namespace Dcron.Api.Tests.SignIn;
 
 public sealed class SignInSettingsSpec : IDisposable
 {
-    private readonly Loading loading = new Loading().Config("single.conf").WithFile("oidc.conf", """
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("oidc.conf", """
         dcron.auth.mode = required
         dcron.auth.oidc {
           issuer = "https://login.example.org"
@@ -20,7 +20,7 @@ public sealed class SignInSettingsSpec : IDisposable
         Assert.Equal(
             ["Web Team Editor team=web shop", "ada@example.org Administrator ", "repo:a/b Operator team=web,stage=test"],
             config.SignIn.People!.Roles.Grants.Select(g => $"{g.Group} {g.Role} {string.Join(',', g.Labels)}").Order(StringComparer.Ordinal));
-        Assert.DoesNotContain("hunter22", config.Printed, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter22", config.MaskedHocon, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -10,18 +10,18 @@ public sealed class AccessSettingsSpec
     [InlineData("auto", true, true, 0)]
     [InlineData("required", false, true, 0)]
     [InlineData("anonymous", true, false, 1)]
-    public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(string mode, bool secured, bool asks, int warned)
+    public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(string mode, bool secured, bool required, int warningCount)
     {
         var (settings, warnings) = (new Settings(), new List<string>());
         settings.Set("dcron.auth.mode", mode, "the test");
 
-        Assert.Equal((asks, warned), (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count));
+        Assert.Equal((required, warningCount), (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count));
     }
 
     [Fact]
     public void Rejects_an_unknown_mode_and_a_proxy_given_by_host_name()
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
 
         var problems = loading.Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]").Problems();
 

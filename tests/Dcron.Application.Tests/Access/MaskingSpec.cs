@@ -16,8 +16,8 @@ public sealed class MaskingSpec
         var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work, Inputs = [input] };
 
-        Assert.Equal("***", Masking.Of(job).Inputs[0].Default);
-        Assert.Contains("db_password", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, Masking.Of(job), job));
+        Assert.Equal("***", Masking.Apply(job).Inputs[0].Default);
+        Assert.Contains("db_password", Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, Masking.Apply(job), job));
     }
 
     [Theory]
@@ -29,7 +29,7 @@ public sealed class MaskingSpec
         work = work with { Config = work.Config.Add("method", "GET") };
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
 
-        Assert.Equal(reason.Replace("SECRET", "***", StringComparison.Ordinal), Assert.IsType<ForeignWork>(Masking.Of(job).Work).Reason);
+        Assert.Equal(reason.Replace("SECRET", "***", StringComparison.Ordinal), Assert.IsType<ForeignWork>(Masking.Apply(job).Work).Reason);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class MaskingSpec
         var (name, work) = (JobId.Of("stars"), new HttpWork { Url = "https://example.org", Body = "***" });
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
 
-        Assert.Null(Masking.WhyNot(Caller.Anybody, job, stored: null));
-        Assert.Contains("work.body", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, job, stored: null));
+        Assert.Null(Masking.WhyNotSavable(Caller.Anonymous, job, stored: null));
+        Assert.Contains("work.body", Masking.WhyNotSavable(Caller.Anonymous with { Kind = CallerKind.Certificate }, job, stored: null));
     }
 }

@@ -16,18 +16,18 @@ namespace Dcron.Application.Tests.Access;
 /// <summary>Each action is allowed by default, and rejected when its restriction is configured.</summary>
 public sealed class RestrictionsSpec
 {
-    private const string Protect = "protect-admin-pauses=on";
+    private const string ProtectAdminPausesSetting = "protect-admin-pauses=on";
 
     private static readonly JobId Name = JobId.Of("backup");
     private static readonly JobLabel Team = new("team", "a");
     private static readonly Caller Editor = new(CallerKind.Person, "ada", Role.Editor, [Team]);
     private static readonly Caller Administrator = new(CallerKind.Person, "root", Role.Administrator, []);
-    private static readonly JobDefinition Bare = new() { Name = Name, Schedule = ScheduleParser.Parse("@manually", null, Name), Work = new NoopWork() };
-    private static readonly JobDefinition Job = Bare with { Labels = Bare.Labels.Add(Team.Name, Team.Value) };
+    private static readonly JobDefinition UnlabelledJob = new() { Name = Name, Schedule = ScheduleParser.Parse("@manually", null, Name), Work = new NoopWork() };
+    private static readonly JobDefinition Job = UnlabelledJob with { Labels = UnlabelledJob.Labels.Add(Team.Name, Team.Value) };
 
-    private readonly FakeClient whole = new();
+    private readonly FakeClient unguarded = new();
 
-    public RestrictionsSpec() => Keep(Job);
+    public RestrictionsSpec() => StoreJob(Job);
 
     [Theory]
     [InlineData("limited.max-priority=10", 11, false, "")]
@@ -44,7 +44,7 @@ public sealed class RestrictionsSpec
         Assert.True(await IsAllowedAsync(Editor with { Labels = [] }, setting, put));
         // The stored job already has the value, so the team can still edit the job.
         Assert.True(await IsAllowedAsync(Editor, setting, client => client.SendAsync(new JobCommand.Put(wanted with { Description = "new" }), default)));
-        Keep(Job);
+        StoreJob(Job);
         Assert.True(await IsAllowedAsync(Editor, setting: null, put));
     }
 
@@ -59,7 +59,7 @@ public sealed class RestrictionsSpec
         const string setting = "limited.run-during-pause=off";
         Assert.True(await IsAllowedAsync(Editor, setting, RunAsync));
 
-        whole.Pauses.Add(new PauseRule(null, "", "", FakeClient.Now, null));
+        unguarded.Pauses.Add(new PauseRule(null, "", "", FakeClient.Now, null));
 
         Assert.False(await IsAllowedAsync(Editor, setting, RunAsync));
         Assert.True(await IsAllowedAsync(Administrator, setting, RunAsync));
@@ -73,12 +73,12 @@ public sealed class RestrictionsSpec
     public Task A_label_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
         byAdministrator =>
         {
-            whole.Pauses.Clear();
-            whole.Pauses.Add(new PauseRule(Team, "", "root", FakeClient.Now, null) { ByAdministrator = byAdministrator });
+            unguarded.Pauses.Clear();
+            unguarded.Pauses.Add(new PauseRule(Team, "", "root", FakeClient.Now, null) { ByAdministrator = byAdministrator });
         },
         client => action switch
         {
-            "lift" => client.LiftPauseAsync(PauseRule.IdOf(Team), default),
+            "lift" => client.LiftPauseAsync(PauseRule.GetId(Team), default),
             "replace" => client.PauseJobsAsync(new SetPause(Team, "", "", FakeClient.Now.AddSeconds(1)), default),
             _ => RunAsync(client),
         });
@@ -88,7 +88,7 @@ public sealed class RestrictionsSpec
     [InlineData("replace")]
     [InlineData("run")]
     public Task A_job_pause_by_an_administrator_can_be_protected_from_editors(string action) => AssertProtectedAsync(
-        byAdministrator => Keep(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
+        byAdministrator => StoreJob(Job, new Pause(FakeClient.Now, "") { ByAdministrator = byAdministrator }),
         client => action switch
         {
             "lift" => client.SendAsync(new JobCommand.Resume(Name), default),
@@ -99,20 +99,20 @@ public sealed class RestrictionsSpec
     [Fact]
     public async Task A_refused_enable_through_the_Dkron_API_leaves_the_job_unchanged()
     {
-        Keep(Job, new Pause(FakeClient.Now, "") { ByAdministrator = true });
+        StoreJob(Job, new Pause(FakeClient.Now, "") { ByAdministrator = true });
         var sent = new DkronJob
         {
             Name = Name.Value,
             Schedule = "@every 1h",
             Metadata = Job.Labels,
             Executor = "shell",
-            ExecutorConfig = Bare.Labels.Add("command", "true"),
+            ExecutorConfig = UnlabelledJob.Labels.Add("command", "true"),
         };
 
         Assert.False(await IsAllowedAsync(
-            Editor, Protect, client => new DkronJobs(client, whole.Projection, whole.Tokens.Clock).SaveAsync(sent, dryRun: false, default)));
+            Editor, ProtectAdminPausesSetting, client => new DkronJobs(client, unguarded.Projection, unguarded.Tokens.Clock).SaveAsync(sent, dryRun: false, default)));
 
-        Assert.Equal(Job, (await whole.FindJobAsync(Name, default))!.Definition);
+        Assert.Equal(Job, (await unguarded.FindJobAsync(Name, default))!.Definition);
     }
 
     [Theory]
@@ -121,7 +121,7 @@ public sealed class RestrictionsSpec
     [InlineData("ignore-blackouts=never")]
     public void Rejects_an_invalid_restriction_setting(string setting)
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
 
         Assert.Contains("is invalid", Assert.Single(loading.Set("dcron.auth.limited." + setting).Problems()));
     }
@@ -131,7 +131,7 @@ public sealed class RestrictionsSpec
     private async Task AssertProtectedAsync(Action<bool> pause, Func<GuardedClient, Task> act)
     {
         (bool ByAdministrator, Caller Caller, string? Setting, bool Allowed)[] cases =
-            [(true, Editor, Protect, false), (true, Administrator, Protect, true), (false, Editor, Protect, true), (true, Editor, null, true)];
+            [(true, Editor, ProtectAdminPausesSetting, false), (true, Administrator, ProtectAdminPausesSetting, true), (false, Editor, ProtectAdminPausesSetting, true), (true, Editor, null, true)];
         foreach (var (byAdministrator, caller, setting, allowed) in cases)
         {
             pause(byAdministrator);
@@ -139,19 +139,19 @@ public sealed class RestrictionsSpec
         }
     }
 
-    private void Keep(JobDefinition job, Pause? pause = null) =>
-        whole.Keep(new JobView(job, 1, FakeClient.Now, FakeClient.Now, pause, FakeClient.Now, [], [], []));
+    private void StoreJob(JobDefinition job, Pause? pause = null) =>
+        unguarded.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, pause, FakeClient.Now, [], [], []));
 
     private async Task<bool> IsAllowedAsync(Caller caller, string? setting, Func<GuardedClient, Task> act)
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
         var settings = loading.Set(setting is null ? "dcron.auth.mode=required" : "dcron.auth." + setting).Load().Access;
-        using var access = new CallerContext(settings, whole.Tokens.Copy, whole.Tokens.Clock);
-        access.Enter(caller, "127.0.0.1", "api");
-        var sights = new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock);
+        using var access = new CallerContext(settings, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
+        access.SetCaller(caller, "127.0.0.1", "api");
+        var views = new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
         try
         {
-            await act(new GuardedClient(whole, whole.Projection, new GuardedProjection(access, sights), access));
+            await act(new GuardedClient(unguarded, unguarded.Projection, new GuardedProjection(access, views), access));
             return true;
         }
         catch (RefusalException denied)

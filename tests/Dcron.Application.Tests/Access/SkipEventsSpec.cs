@@ -30,7 +30,7 @@ public sealed class SkipEventsSpec
         Update[] all = [new Update.DueTimesSkipped(created.AddSeconds(-1), Shop, created.AddSeconds(-1), "paused by the previous team"), .. own];
 
         var seen = await new VisibleUpdates(client, client.Projection, new FakeTimeProvider(created.AddSeconds(2)))
-            .PickAsync([.. all.Select((update, number) => new NumberedUpdate(number, update))], TestContext.Current.CancellationToken);
+            .FilterAsync([.. all.Select((update, number) => new NumberedUpdate(number, update))], TestContext.Current.CancellationToken);
 
         Assert.Equal(own, seen.Select(one => one.Update));
     }

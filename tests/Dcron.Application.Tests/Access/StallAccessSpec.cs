@@ -11,7 +11,7 @@ namespace Dcron.Application.Tests.Access;
 
 public sealed class StallAccessSpec
 {
-    private readonly FakeClient whole = new();
+    private readonly FakeClient unguarded = new();
 
     [Theory]
     [InlineData("web", ". Jobs: site")]
@@ -19,22 +19,22 @@ public sealed class StallAccessSpec
     [InlineData(null, ". Jobs: salaries, site, gone")]
     public async Task Every_caller_sees_a_stall_but_only_the_jobs_of_their_labels(string? team, string jobs)
     {
-        Keep("site", "web");
-        Keep("salaries", "db");
-        whole.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Of("salaries"), JobId.Of("site"), JobId.Of("gone")])];
-        using var access = new CallerContext(new AccessSettings(Required: true), whole.Tokens.Copy, whole.Tokens.Clock);
-        access.Enter(new Caller(CallerKind.Person, "ada", Role.Viewer, team is null ? [] : [new JobLabel("team", team)]), "127.0.0.1", "ui");
-        var sights = new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock);
-        var client = new GuardedClient(whole, whole.Projection, new GuardedProjection(access, sights), access);
+        StoreJob("site", "web");
+        StoreJob("salaries", "db");
+        unguarded.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Of("salaries"), JobId.Of("site"), JobId.Of("gone")])];
+        using var access = new CallerContext(new AccessSettings(Required: true), unguarded.Tokens.Copy, unguarded.Tokens.Clock);
+        access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Viewer, team is null ? [] : [new JobLabel("team", team)]), "127.0.0.1", "ui");
+        var views = new CallerViews(unguarded, unguarded.Projection, unguarded.Tokens.Copy, unguarded.Tokens.Clock);
+        var client = new GuardedClient(unguarded, unguarded.Projection, new GuardedProjection(access, views), access);
 
         var cluster = await client.ShowClusterAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal("Node a is stalled (slots-full): 2 of 2 in use" + jobs, Assert.Single(cluster.Stalls!.Value).Summary);
     }
 
-    private void Keep(string name, string team)
+    private void StoreJob(string name, string team)
     {
         var job = new JobDefinition { Name = JobId.Of(name), Schedule = ScheduleParser.Parse("@manually", null, JobId.Of(name)), Work = new NoopWork() };
-        whole.Keep(new JobView(job with { Labels = job.Labels.Add("team", team) }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
+        unguarded.SetJob(new JobView(job with { Labels = job.Labels.Add("team", team) }, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
     }
 }

@@ -6,7 +6,7 @@ namespace Dcron.Application.Tests.Alerts;
 /// <summary>Settings are only read here: nothing is sent.</summary>
 public sealed class AlertSettingsSpec : IDisposable
 {
-    private readonly Loading loading = new Loading().Config("single.conf");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf");
 
     public void Dispose() => loading.Dispose();
 
@@ -14,14 +14,14 @@ public sealed class AlertSettingsSpec : IDisposable
     public void Loads_the_documented_examples_without_printing_their_secrets()
     {
         string[] pages = ["docs/guides/notification-channels.md", "docs/guides/alerts.md"];
-        foreach (var (i, block) in pages.SelectMany(page => Page.Of(page).Blocks).Where(block => block.Language == "hocon").Index())
+        foreach (var (i, block) in pages.SelectMany(page => Page.Load(page).Blocks).Where(block => block.Language == "hocon").Index())
             loading.WithFile($"{i}.conf", block.Text);
 
         var config = loading.Load();
 
         Assert.Equal(["webhook", "slack", "email", "billing", "pager", "morning"], config.Alerts.Policy.Channels.Select(channel => channel.Name));
         Assert.Equal("all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin", config.Alerts.Policy.Find("billing")!.Describe());
-        Assert.DoesNotContain("SECRET", config.Printed, StringComparison.Ordinal);
+        Assert.DoesNotContain("SECRET", config.MaskedHocon, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -103,8 +103,8 @@ public sealed class AlertSettingsSpec : IDisposable
 
         var (before, after) = loading.Set((await NodeCommandLine.RunAsync(args, new Hashtable(), new(), TimeProvider.System)).Settings).Load().Webhooks;
 
-        Assert.Equal(("/start", "{\"job\": \"JobName\"}"), (before!.Url.AbsolutePath, before.Payload.Fill(name => name)));
-        Assert.Equal(("/end", "key\nJobName\nSuccess"), (after!.Url.AbsolutePath, after.Payload.Fill(name => name)));
+        Assert.Equal(("/start", "{\"job\": \"JobName\"}"), (before!.Url.AbsolutePath, before.Payload.Render(name => name)));
+        Assert.Equal(("/end", "key\nJobName\nSuccess"), (after!.Url.AbsolutePath, after.Payload.Render(name => name)));
         Assert.Equal(("X-A", "b, \"c\""), Assert.Single(after.Headers));
     }
 }

@@ -13,7 +13,7 @@ public sealed class ChannelChecksSpec
     [InlineData("slack", ChannelStatus.Broken, Severity.Warning, "a cannot send: ")]
     public void A_channel_that_cannot_notify_is_a_finding(string type, ChannelStatus status, Severity severity, string cause)
     {
-        var finding = Assert.Single(JobChecks.Channels([new ChannelInfo("a", type, "", null, status, "of HTTP 404")]));
+        var finding = Assert.Single(JobChecks.CheckChannels([new ChannelInfo("a", type, "", null, status, "of HTTP 404")]));
 
         Assert.Equal(severity, finding.Severity);
         Assert.StartsWith(cause, finding.Cause, StringComparison.Ordinal);

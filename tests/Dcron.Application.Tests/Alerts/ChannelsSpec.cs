@@ -21,7 +21,7 @@ public sealed class ChannelsSpec : IDisposable
 
     private readonly WebhookReceiver receiver = new();
 
-    private string Body => Assert.Single(receiver.Taken).TrimStart();
+    private string Body => Assert.Single(receiver.Received).TrimStart();
 
     public void Dispose() => receiver.Dispose();
 
@@ -44,7 +44,7 @@ public sealed class ChannelsSpec : IDisposable
     {
         var alert = Failed with { Description = "Loads orders", Runbook = "https://wiki.example.org/load" };
 
-        var text = new Notification(new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now), [alert]), "prod", null) { MaxFact = maxFact }.Text;
+        var text = new Notification(new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now), [alert]), "prod", null) { MaxFactLength = maxFact }.Text;
 
         Assert.Contains("Description: Loads orders", text);
         Assert.Equal((hasRunbook, hasRunbook), (text.Contains("Runbook"), text.Contains(alert.Runbook)));
@@ -61,7 +61,7 @@ public sealed class ChannelsSpec : IDisposable
             "title":"load failed","cause":"exit code 3","job":"load","node":null,"executionId":"load.20261124T020000Z","output":"é","downstream":["report"],
             "labels":{},"owner":{"name":"","email":""},"link":null}],"omitted":2}
             """.ReplaceLineEndings(""),
-            Encoding.UTF8.GetString(JsonForms.Webhook(new Notification(message, "prod", Site: null))));
+            Encoding.UTF8.GetString(JsonPayloads.Webhook(new Notification(message, "prod", PublicUrl: null))));
     }
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class ChannelsSpec : IDisposable
         await PostAsync("""type = http, method = PUT, body = "[\"{{ .Action }} {{ .Output }}\"]" """);
         Assert.Equal("trigger " + Output, $"{JsonNode.Parse(Body)![0]}");
 
-        receiver.Taken.Clear();
+        receiver.Received.Clear();
         await PostAsync("""type = http, body = "t={{ .Title }}", headers = "content-type: application/x-www-form-urlencoded" """);
         Assert.Equal("t=load%20failed", Body);
     }
@@ -104,7 +104,7 @@ public sealed class ChannelsSpec : IDisposable
     [InlineData(503, DeliveryState.Sending)]
     public async Task The_HTTP_status_determines_whether_delivery_is_retried(int status, DeliveryState state)
     {
-        receiver.Answers.Enqueue(status);
+        receiver.StatusCodes.Enqueue(status);
 
         Assert.Equal(state, (await PostAsync("type = webhook")).State);
     }
@@ -129,7 +129,7 @@ public sealed class ChannelsSpec : IDisposable
             Assert.Equal(state, receipt.State);
         }
 
-        var mail = await server.ReadAsync("ops@example.org", "Downstream: report");
+        var mail = await server.WaitForMailAsync("ops@example.org", "Downstream: report");
         Assert.Equal(("[prod] load failed", "d1@example.org"), (mail.Subject, mail.MessageId));
         Assert.Contains("<b>fehlt</b> für", mail.TextBody);
         Assert.Contains("&lt;b&gt;fehlt", mail.HtmlBody);

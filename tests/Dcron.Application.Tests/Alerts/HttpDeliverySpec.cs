@@ -16,7 +16,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData("soon", null)]
     public async Task Retry_After_is_seconds_or_a_date(string header, int? seconds)
     {
-        server.Http(_ => ($"429 Slow\r\nRetry-After: {header}", ""));
+        server.ServeHttp(_ => ($"429 Slow\r\nRetry-After: {header}", ""));
 
         Assert.Equal(seconds, (int?)(await SendAsync("type = webhook", Failed)).RetryAfter?.TotalSeconds);
     }
@@ -26,7 +26,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData("hush_hush", "rejected with HTTP 410; check")]
     public async Task Shows_the_Slack_error_code_but_not_an_echoed_secret(string body, string detail)
     {
-        server.Http(_ => ("410 Gone", body));
+        server.ServeHttp(_ => ("410 Gone", body));
 
         Assert.StartsWith(detail, (await SendAsync("type = slack", Failed)).Detail);
     }
@@ -36,7 +36,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData(413)]
     public async Task A_rejected_body_is_sent_once_more_without_output(int status)
     {
-        server.Http(body => (body.Contains("disk full") ? $"{status} No" : "200 OK", ""));
+        server.ServeHttp(body => (body.Contains("disk full") ? $"{status} No" : "200 OK", ""));
 
         Assert.Equal($"HTTP 200 (sent without output after HTTP {status})", (await SendAsync("type = webhook", Failed)).Detail);
         Assert.Equal(2, server.Received.Count);
@@ -49,7 +49,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [InlineData("type = webhook, max-size = 1000", 1000, "\"omitted\":3")]
     public async Task A_body_fits_the_size_limit(string keys, int limit, string kept)
     {
-        server.Http(_ => ("200 OK", ""));
+        server.ServeHttp(_ => ("200 OK", ""));
 
         await SendAsync(keys, [.. Failures(6).Select(alert => alert with { Output = new string('語', 1497) + "END" })]);
 
@@ -60,7 +60,7 @@ public sealed class HttpDeliverySpec : IDisposable
     [Fact]
     public async Task Truncation_keeps_the_highest_impact_alert_and_times_use_the_channel_zone()
     {
-        server.Http(_ => ("200 OK", ""));
+        server.ServeHttp(_ => ("200 OK", ""));
 
         await SendAsync("type = slack, timezone = Europe/Berlin", [.. Failures(7), Failed with { Downstream = ["report"] }]);
 

@@ -8,11 +8,11 @@ namespace Dcron.Application.Tests.Alerts;
 
 public sealed class MailDeliverySpec : IDisposable
 {
-    private const string Late = "Late <late@example.org>";
+    private const string DeferredRecipient = "Late <late@example.org>";
 
     private readonly ScriptedServer smtp = new(), issuer = new();
 
-    private string OAuth =>
+    private string OAuthSettings =>
         $$"""smtp { user = u, oauth { token-url = "http://127.0.0.1:{{issuer.Port}}/", client-id = c, client-secret = hush, scope = s } }""";
 
     public void Dispose()
@@ -22,12 +22,12 @@ public sealed class MailDeliverySpec : IDisposable
     }
 
     [Theory]
-    [InlineData("ops", DeliveryState.Delivered, Late)]
+    [InlineData("ops", DeliveryState.Delivered, DeferredRecipient)]
     [InlineData("gone", DeliveryState.Sending, "")]
     public async Task A_deferred_recipient_does_not_block_the_others(string other, DeliveryState state, string deferred)
     {
-        smtp.Smtp(line => line.Contains("<late@") ? "450 4.1.2 Domain not found" : line.Contains("<gone@") ? "550 unknown" : null);
-        using var channel = Channel($"email.to = [\"{Late}\", \"{other}@example.org\"]");
+        smtp.ServeSmtp(line => line.Contains("<late@") ? "450 4.1.2 Domain not found" : line.Contains("<gone@") ? "550 unknown" : null);
+        using var channel = CreateChannel($"email.to = [\"{DeferredRecipient}\", \"{other}@example.org\"]");
 
         var receipt = await channel.SendAsync(Failed);
 
@@ -41,8 +41,8 @@ public sealed class MailDeliverySpec : IDisposable
     [InlineData("550 5.7.30 Basic authentication is not supported")]
     public async Task A_refused_login_shows_the_reply_without_credentials(string reply)
     {
-        smtp.Smtp(line => line.StartsWith("AUTH", StringComparison.Ordinal) ? $"{reply}: {line} hush" : null);
-        using var channel = Channel("smtp { user = u, password = hush }");
+        smtp.ServeSmtp(line => line.StartsWith("AUTH", StringComparison.Ordinal) ? $"{reply}: {line} hush" : null);
+        using var channel = CreateChannel("smtp { user = u, password = hush }");
 
         Assert.Equal($"SMTP authentication failed: {reply}: AUTH PLAIN *** ***", (await channel.SendAsync(Failed)).Detail);
     }
@@ -54,13 +54,13 @@ public sealed class MailDeliverySpec : IDisposable
     public async Task Only_the_final_SMTP_confirmation_has_a_ten_minute_timeout(string command, int seconds, string detail)
     {
         TestChannel? current = null;
-        smtp.Smtp(line =>
+        smtp.ServeSmtp(line =>
         {
             if (!line.StartsWith(command, StringComparison.Ordinal)) return null;
             current!.Clock.Advance(TimeSpan.FromSeconds(seconds));
             return seconds == 599 ? null : "";
         });
-        using var channel = current = Channel("");
+        using var channel = current = CreateChannel("");
 
         Assert.Contains(detail, (await channel.SendAsync(Failed)).Detail);
     }
@@ -77,9 +77,9 @@ public sealed class MailDeliverySpec : IDisposable
     public async Task An_OAuth_token_is_cached_until_it_expires_or_is_refused()
     {
         var refuse = false;
-        issuer.Http(_ => ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}"""));
-        smtp.Smtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? $"535 5.7.3 Refused hush{issuer.Received.Count}" : null);
-        using var channel = Channel(OAuth);
+        issuer.ServeHttp(_ => ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}"""));
+        smtp.ServeSmtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? $"535 5.7.3 Refused hush{issuer.Received.Count}" : null);
+        using var channel = CreateChannel(OAuthSettings);
 
         Assert.Equal(DeliveryState.Delivered, (await channel.SendAsync(Failed)).State);
         await channel.SendAsync(Failed);
@@ -97,16 +97,16 @@ public sealed class MailDeliverySpec : IDisposable
     [Fact]
     public async Task A_refused_OAuth_client_shows_only_error_codes_and_its_secret_is_not_printed()
     {
-        issuer.Http(_ => ("401 No", """{"error": "invalid_client", "error_description": "hush", "error_codes": [7000215]}"""));
-        smtp.Smtp(_ => null);
-        using var channel = Channel(OAuth);
-        using var loading = new Loading().Config("single.conf").WithFile("a.conf", $"dcron.alerts {{ {OAuth} }}");
+        issuer.ServeHttp(_ => ("401 No", """{"error": "invalid_client", "error_description": "hush", "error_codes": [7000215]}"""));
+        smtp.ServeSmtp(_ => null);
+        using var channel = CreateChannel(OAuthSettings);
+        using var loading = new TestConfigLoader().WithConfig("single.conf").WithFile("a.conf", $"dcron.alerts {{ {OAuthSettings} }}");
 
         Assert.Contains("HTTP 401 invalid_client (AADSTS7000215)", (await channel.SendAsync(Failed)).Detail);
-        Assert.DoesNotContain("hush", loading.Load().Printed);
+        Assert.DoesNotContain("hush", loading.Load().MaskedHocon);
     }
 
-    private TestChannel Channel(string keys) => new(
+    private TestChannel CreateChannel(string keys) => new(
         $$"""dcron.alerts { smtp { host = "127.0.0.1", port = {{smtp.Port}}, security = none, from = "d@example.org" }, email.to = ["ops@example.org"] }""",
         $"dcron.alerts {{ {keys} }}");
 }

@@ -16,7 +16,7 @@ internal sealed class ScriptedServer : IDisposable
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
     /// <param name="reply">Returns the reply to a command or to the final dot: null for the default reply, or empty for no reply.</param>
-    public ScriptedServer Smtp(Func<string, string?> reply) => Start(async (reader, writer) =>
+    public ScriptedServer ServeSmtp(Func<string, string?> reply) => Start(async (reader, writer) =>
     {
         await writer.WriteAsync("220 test\r\n");
         while (await reader.ReadLineAsync() is { } line)
@@ -29,7 +29,7 @@ internal sealed class ScriptedServer : IDisposable
         }
     });
 
-    public ScriptedServer Http(Func<string, (string Head, string Body)> respond) => Start(async (reader, writer) =>
+    public ScriptedServer ServeHttp(Func<string, (string Head, string Body)> respond) => Start(async (reader, writer) =>
     {
         char[] body = [];
         while (await reader.ReadLineAsync() is { Length: > 0 } line)

@@ -13,14 +13,14 @@ public sealed class AuditObserverSpec
         var (client, audit) = (new FakeClient(), new FakeAudit { IsDown = true });
         using var access = new CallerContext(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
 
-        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => AskAsync("node.drain"));
-        Assert.True(await AskAsync("token.revoke"));
-        Assert.True(await AskAsync("backup.create"));
-        Assert.Equal("backup.create", audit.Noted?.Action);
-        Assert.True(await AskAsync("node.down"));
-        Assert.Equal("node.down", audit.Noted?.Action);
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => PerformAsync("node.drain"));
+        Assert.True(await PerformAsync("token.revoke"));
+        Assert.True(await PerformAsync("backup.create"));
+        Assert.Equal("backup.create", audit.LastEntry?.Action);
+        Assert.True(await PerformAsync("node.down"));
+        Assert.Equal("node.down", audit.LastEntry?.Action);
 
-        Task<bool> AskAsync(string action) =>
+        Task<bool> PerformAsync(string action) =>
             access.ChangeAsync(Right.Administer, new Change(action, "node/b"), () => Task.FromResult(true), TestContext.Current.CancellationToken);
     }
 }

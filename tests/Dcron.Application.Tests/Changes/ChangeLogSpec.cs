@@ -26,7 +26,7 @@ public sealed class ChangeLogSpec : IDisposable
     [Fact]
     public async Task Updates_that_arrive_during_a_write_share_the_next_one()
     {
-        store.Held = release.Task;
+        store.Blocker = release.Task;
         var first = AddAsync("first");
         await Until.TrueAsync("the first write has begun", () => store.Writes == 1);
         var rest = Enumerable.Range(0, 900).Select(i => AddAsync(i % 2 == 0 ? "group" : $"c{i}")).ToList();
@@ -42,7 +42,7 @@ public sealed class ChangeLogSpec : IDisposable
     public async Task An_unresponsive_store_delays_only_one_request_and_loses_no_change()
     {
         await AddAsync("old");
-        store.Held = release.Task;
+        store.Blocker = release.Task;
         var first = AddAsync("first");
         clock.Advance(ChangeLog.MaxWait);
         await first;
@@ -73,7 +73,7 @@ public sealed class ChangeLogSpec : IDisposable
     [Fact]
     public async Task An_update_that_does_not_fit_the_queue_leaves_a_gap()
     {
-        store.Held = release.Task;
+        store.Blocker = release.Task;
         var added = Enumerable.Range(0, 9).Select(i => AddAsync($"c{i}", ChangeLog.MaxQueuedBytes / 8)).ToList();
 
         release.SetResult();
@@ -103,10 +103,10 @@ public sealed class ChangeLogSpec : IDisposable
         return condition();
     });
 
-    private Task AddAsync(string id, int bytes = 10) => log.AddAsync(new ChangeUpdate(new ChangeHeader(id, Caller.Anybody, "", clock.GetUtcNow()))
+    private Task AddAsync(string id, int bytes = 10) => log.AddAsync(new ChangeUpdate(new ChangeHeader(id, Caller.Anonymous, "", clock.GetUtcNow()))
     {
         Steps = [new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new string('x', bytes)) { Id = stepIds }],
     });
 
-    private async Task<ChangeSummary> FindAsync(string id) => (await log.AskAsync(new FindChange(Caller.Anybody, id), CancellationToken.None)).Changes.Single();
+    private async Task<ChangeSummary> FindAsync(string id) => (await log.AskAsync(new FindChange(Caller.Anonymous, id), CancellationToken.None)).Changes.Single();
 }

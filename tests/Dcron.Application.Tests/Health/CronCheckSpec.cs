@@ -22,8 +22,8 @@ public sealed class CronCheckSpec
     private static string Check(CrontabSettings settings, params string[] misnamed)
     {
         using var crontabs = new NodeCrontabs { Settings = settings };
-        crontabs.Publish(WatchedCrontabs.None with { Misnamed = [.. misnamed] });
-        var finding = Assert.Single(NodeChecks.OfCron(crontabs, hidesCause: false));
+        crontabs.Publish(WatchedCrontabs.None with { MisnamedFiles = [.. misnamed] });
+        var finding = Assert.Single(NodeChecks.CheckCrontabs(crontabs, hidesCause: false));
         return $"{finding.Severity}: {finding.Cause}";
     }
 }

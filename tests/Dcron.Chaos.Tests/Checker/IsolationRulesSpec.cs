@@ -1,7 +1,7 @@
 using Dcron.Chaos.Checker;
 using Dcron.Chaos.Nemesis;
 using Dcron.Chaos.Topology;
-using static Dcron.Chaos.Tests.Checker.Story;
+using static Dcron.Chaos.Tests.Checker.EvidenceBuilder;
 
 namespace Dcron.Chaos.Tests.Checker;
 
@@ -14,8 +14,8 @@ public sealed class IsolationRulesSpec
     [InlineData(61, true, true)]
     public void Allows_a_minute_for_a_healthy_start_and_for_the_report_of_a_stall(int seconds, bool met, bool isViolation)
     {
-        Assert.Equal(isViolation ? "starved" : "", Broken(Probed(Expectation.HealthyJobStarts, seconds, met)));
-        Assert.Equal(isViolation ? "silent stall" : "", Broken(Probed(Expectation.StallIsReported, seconds, met)));
+        Assert.Equal(isViolation ? "starved" : "", GetViolatedRules(EvidenceWithProbe(Expectation.HealthyJobStarts, seconds, met)));
+        Assert.Equal(isViolation ? "silent stall" : "", GetViolatedRules(EvidenceWithProbe(Expectation.StallIsReported, seconds, met)));
     }
 
     [Theory]
@@ -25,20 +25,20 @@ public sealed class IsolationRulesSpec
     [InlineData(210, 250, "silent stall")]
     public void Counts_only_the_time_after_another_fault_and_the_recovery_from_it(int from, int to, string broken)
     {
-        var evidence = Probed(Expectation.StallIsReported, 100, met: false);
+        var evidence = EvidenceWithProbe(Expectation.StallIsReported, 100, met: false);
 
-        Assert.Equal(broken, Broken(evidence with { Faults = [.. evidence.Faults, new FaultSpan("cut", "s1", At(from), At(to))] }));
+        Assert.Equal(broken, GetViolatedRules(evidence with { Faults = [.. evidence.Faults, new FaultSpan("cut", "s1", At(from), At(to))] }));
     }
 
     [Fact]
     public void Expects_no_stall_of_a_node_that_restarted() =>
-        Assert.Equal("", Broken(Probed(Expectation.StallIsReported, 100, met: false) with { Deaths = [new NodeDeath("e1", At(95), "ended by itself")] }));
+        Assert.Equal("", GetViolatedRules(EvidenceWithProbe(Expectation.StallIsReported, 100, met: false) with { Deaths = [new NodeDeath("e1", At(95), "ended by itself")] }));
 
-    private static Evidence Probed(Expectation expectation, int seconds, bool met) => Clean().Evidence() with
+    private static Evidence EvidenceWithProbe(Expectation expectation, int seconds, bool met) => Clean().Build() with
     {
         Faults = [new FaultSpan("hung", "e1", At(90), At(105 + seconds))],
         Probes = [new IsolationProbe(expectation, "hung", "e1", At(90), At(100), At(100 + seconds), met)],
     };
 
-    private static string Broken(Evidence evidence) => string.Join(", ", Verdict.Of(evidence).Select(v => v.Rule));
+    private static string GetViolatedRules(Evidence evidence) => string.Join(", ", Verdict.FindViolations(evidence).Select(v => v.Rule));
 }

@@ -2,27 +2,27 @@ using Dcron.Chaos.Checker;
 using Dcron.Chaos.Nemesis;
 using Dcron.Chaos.Topology;
 using Dcron.Chaos.Operation;
-using static Dcron.Chaos.Tests.Checker.Story;
+using static Dcron.Chaos.Tests.Checker.EvidenceBuilder;
 
 namespace Dcron.Chaos.Tests.Checker;
 
 public sealed class StormFiguresSpec
 {
     [Theory]
-    [InlineData("a", "b", nameof(Way.OnLiving))]
-    [InlineData("b", "b", nameof(Way.Moved))]
-    [InlineData("a", "a", nameof(Way.OnStruck))]
+    [InlineData("a", "b", nameof(FaultImpact.OnLiving))]
+    [InlineData("b", "b", nameof(FaultImpact.Moved))]
+    [InlineData("a", "a", nameof(FaultImpact.OnStruck))]
     public void Classifies_a_launch_by_the_faults_on_its_nodes(string handedTo, string struck, string way)
     {
-        var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
+        var evidence = Clean().WithoutDueTime(30).WithRun(30, 34, 35).Build() with
         {
-            Handouts = new[] { handedTo }.ToLookup(_ => Id(30)),
+            ArmedNodes = new[] { handedTo }.ToLookup(_ => Id(30)),
             Faults = [new FaultSpan("stop", struck, At(25), At(33))],
         };
 
-        var last = Lateness.Launches(evidence)[^1];
+        var last = Lateness.GetLaunches(evidence)[^1];
 
-        Assert.Equal((4000, way), ((int)last.MillisecondsLate, last.Way.ToString()));
+        Assert.Equal((4000, way), ((int)last.MillisecondsLate, last.Impact.ToString()));
     }
 
     [Theory]
@@ -30,12 +30,12 @@ public sealed class StormFiguresSpec
     [InlineData(33, false)]
     public void A_launch_delayed_by_a_pause_is_not_late(int resumed, bool isLate)
     {
-        var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
+        var evidence = Clean().WithoutDueTime(30).WithRun(30, 34, 35).Build() with
         {
             Calls = [new ClientCall(CallKind.PauseMany, "", At(25), At(25), true), new ClientCall(CallKind.ResumeMany, "", At(resumed), At(resumed), true)],
         };
 
-        Assert.Equal(isLate, Lateness.Launches(evidence).Any(launch => launch.MillisecondsLate > 3000));
+        Assert.Equal(isLate, Lateness.GetLaunches(evidence).Any(launch => launch.MillisecondsLate > 3000));
     }
 
     [Theory]
@@ -51,10 +51,10 @@ public sealed class StormFiguresSpec
     [InlineData("kill", "b", true, nameof(LossCause.NoFault))]
     public void Classifies_the_cause_of_a_lost_attempt(string fault, string struck, bool hadStarted, string cause, double? endedAt = null)
     {
-        var story = Clean().Forget(30).Recorded(30, "Lost", from: null, to: 34);
-        if (hadStarted) story.Started(30, 30, endedAt);
-        var evidence = story.Evidence() with { Faults = [new FaultSpan(fault, struck, At(31), At(31))], Deaths = [new NodeDeath(struck, At(31), "")] };
+        var story = Clean().WithoutDueTime(30).WithHistoryRecord(30, "Lost", from: null, to: 34);
+        if (hadStarted) story.WithLedgerRun(30, 30, endedAt);
+        var evidence = story.Build() with { Faults = [new FaultSpan(fault, struck, At(31), At(31))], Deaths = [new NodeDeath(struck, At(31), "")] };
 
-        Assert.Equal(cause, Assert.Single(Losses.Of(evidence)).Cause.ToString());
+        Assert.Equal(cause, Assert.Single(Losses.Classify(evidence)).Cause.ToString());
     }
 }

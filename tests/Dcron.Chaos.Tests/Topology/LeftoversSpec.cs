@@ -28,7 +28,7 @@ public sealed class LeftoversSpec
         {
             UseShellExecute = false,
             RedirectStandardOutput = true,
-            Environment = { [Leftovers.Variable] = folder },
+            Environment = { [Leftovers.MarkerVariable] = folder },
         })!;
         Assert.Equal("ready", await shim.StandardOutput.ReadLineAsync(cancel));
         return shim;

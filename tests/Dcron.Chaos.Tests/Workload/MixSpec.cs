@@ -5,36 +5,36 @@ namespace Dcron.Chaos.Tests.Workload;
 public sealed class MixSpec
 {
     [Fact]
-    public void The_same_seed_generates_the_same_jobs() => Assert.Equal(Mix.Draw(50, 7), Mix.Draw(50, 7));
+    public void The_same_seed_generates_the_same_jobs() => Assert.Equal(Mix.Generate(50, 7), Mix.Generate(50, 7));
 
     [Fact]
     public void Three_hundred_jobs_include_every_job_type() =>
-        Assert.Equal(36, Mix.Draw(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
+        Assert.Equal(36, Mix.Generate(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
 
     [Theory]
     [InlineData(1)]
     [InlineData(7)]
     [InlineData(4711)]
     public void Three_hundred_jobs_launch_about_25_times_per_second(int seed) =>
-        Assert.InRange(Mix.Draw(300, seed).Where(j => j.Beat is not null).Sum(j => (j.Nodes ?? 5.0) / j.Beat!.Period), 18, 32);
+        Assert.InRange(Mix.Generate(300, seed).Where(j => j.Schedule is not null).Sum(j => (j.Nodes ?? 5.0) / j.Schedule!.Period), 18, 32);
 
     [Theory]
     [InlineData(20)]
     [InlineData(301)]
     public void Every_generated_dependent_job_has_its_upstream_jobs(int count)
     {
-        var jobs = Mix.Draw(count, 7);
+        var jobs = Mix.Generate(count, 7);
 
         Assert.Equal(count, jobs.Count);
-        Assert.All(jobs.Where(j => j.After is not null).SelectMany(j => j.After!.Parents), p => Assert.Contains(jobs, j => j.Name == p && j.HasFollowers));
+        Assert.All(jobs.Where(j => j.After is not null).SelectMany(j => j.After!.Parents), p => Assert.Contains(jobs, j => j.Name == p && j.HasDependents));
     }
 
     [Fact]
     public void Sixty_jobs_include_long_commands_with_overlap_policies_retries_and_dependencies()
     {
-        var jobs = Mix.Draw(60, 7).Where(j => j.Work >= TimeSpan.FromSeconds(8) && j.Timeout is null).ToList();
+        var jobs = Mix.Generate(60, 7).Where(j => j.WorkDuration >= TimeSpan.FromSeconds(8) && j.Timeout is null).ToList();
 
-        Assert.Contains(jobs, j => j is { ForbidsOverlap: true, Attempts: > 1, HasFollowers: true });
+        Assert.Contains(jobs, j => j is { ForbidsOverlap: true, Attempts: > 1, HasDependents: true });
         Assert.Contains(jobs, j => j.After is { On: "success" });
         Assert.Contains(jobs, j => j.After is { On: "failure" });
     }
@@ -42,11 +42,11 @@ public sealed class MixSpec
     [Fact]
     public void Upstream_jobs_of_a_join_share_a_schedule()
     {
-        var jobs = Mix.Draw(300, 7).ToDictionary(j => j.Name);
+        var jobs = Mix.Generate(300, 7).ToDictionary(j => j.Name);
         var joined = jobs.Values.Where(j => j.After?.Second is not null).ToList();
 
         Assert.NotEmpty(joined);
-        Assert.All(joined, j => Assert.Equal(jobs[j.After!.First].Beat, jobs[j.After.Second!].Beat));
+        Assert.All(joined, j => Assert.Equal(jobs[j.After!.First].Schedule, jobs[j.After.Second!].Schedule));
     }
 
     [Theory]
@@ -64,7 +64,7 @@ public sealed class MixSpec
     public void Computes_the_due_times_of_a_periodic_schedule(int period, int offset)
     {
         var from = new DateTimeOffset(2026, 11, 24, 8, 0, 0, TimeSpan.Zero);
-        var due = new Beat(period, offset).Between(from.AddSeconds(-1), from.AddMinutes(2)).ToList();
+        var due = new PeriodicSchedule(period, offset).GetDueTimesBetween(from.AddSeconds(-1), from.AddMinutes(2)).ToList();
 
         Assert.Equal(120 / period, due.Count);
         Assert.All(due, d => Assert.Equal(offset, d.ToUnixTimeSeconds() % period));

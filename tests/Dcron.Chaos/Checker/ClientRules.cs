@@ -7,34 +7,34 @@ namespace Dcron.Chaos.Checker;
 internal static class ClientRules
 {
     /// <summary>After a pause, delete or edit is acknowledged, nothing that it forbids may start, except on nodes that the response lists.</summary>
-    public static IEnumerable<Violation> StartedAfterReply(CaseFile file)
+    public static IEnumerable<Violation> StartedAfterReply(EvidenceIndex file)
     {
         foreach (var start in file.Starts.Where(l => l.IsScheduled))
         {
-            if (Holding(file, start) is not { } span || span.Unreached.Contains(start.Node) || HadStartedBefore(file, start, span.From)) continue;
-            var what = span switch
+            if (FindStateAtStart(file, start) is not { } span || span.Unreached.Contains(start.Node) || HadStartedBefore(file, start, span.From)) continue;
+            var forbiddingChange = span switch
             {
                 { Definition: null } => "deleted",
                 { Paused: true } => "paused",
                 { Definition.Edition: var edition } when edition > start.Edition => $"put with edition {edition}",
                 _ => null,
             };
-            if (what is not null)
-                yield return new Violation("after reply", start.Job, start.Born, $"the job was {what}, acknowledged at {span.From:HH:mm:ss.fff}, and nothing else was asked until {span.To:HH:mm:ss.fff}: {start}");
+            if (forbiddingChange is not null)
+                yield return new Violation("after reply", start.Job, start.ProcessCreatedAt, $"the job was {forbiddingChange}, acknowledged at {span.From:HH:mm:ss.fff}, and nothing else was asked until {span.To:HH:mm:ss.fff}: {start}");
         }
     }
 
     /// <summary>An acknowledged manual run must be in the history.</summary>
-    public static IEnumerable<Violation> RunForgotten(CaseFile file) =>
+    public static IEnumerable<Violation> AcknowledgedRunMissing(EvidenceIndex file) =>
         from call in file.Evidence.Calls
         where call is { Kind: CallKind.Run, Acknowledged: true, Execution: not null }
-            && file.Recorded(call.Execution!) is null && !DeletedLater(file, call)
+            && file.FindExecution(call.Execution!) is null && !WasDeletedLater(file, call)
         select new Violation("run forgotten", call.Job, call.Done, $"the run {call.Execution} was acknowledged, and the history does not know it");
 
     /// <summary>Requests with the same idempotency key must produce one run, and there must not be more runs than requests.</summary>
-    public static IEnumerable<Violation> RunDoubled(CaseFile file)
+    public static IEnumerable<Violation> RunDuplicated(EvidenceIndex file)
     {
-        var manual = file.Evidence.History.Where(e => e.Trigger == "manual").ToLookup(e => ExecutionName.Job(e.Id));
+        var manual = file.Evidence.History.Where(e => e.Trigger == "manual").ToLookup(e => ExecutionName.GetJob(e.Id));
         foreach (var runs in file.Evidence.Calls.Where(c => c.Kind == CallKind.Run && !c.Refused).GroupBy(c => c.Job))
         {
             foreach (var same in runs.Where(c => c is { Key: not null, Execution: not null }).GroupBy(c => c.Key).Where(g => g.Select(c => c.Execution).Distinct().Count() > 1))
@@ -47,28 +47,28 @@ internal static class ClientRules
     }
 
     /// <summary>After a kill is acknowledged, no attempt of the execution may start, except on nodes that the response lists.</summary>
-    public static IEnumerable<Violation> StartedAfterKill(CaseFile file) =>
+    public static IEnumerable<Violation> StartedAfterKill(EvidenceIndex file) =>
         from call in file.Evidence.Calls
         where call is { Kind: CallKind.Kill, Acknowledged: true, Execution: not null }
-        from start in file.StartsOf[call.Execution!]
-        where start.Born > call.Done + Verdict.Grain && !call.Unreached.Contains(start.Node) && !HadStartedBefore(file, start, call.Done)
-        select new Violation("after reply", start.Job, start.Born, $"the execution was killed, acknowledged at {call.Done:HH:mm:ss.fff}: {start}");
+        from start in file.StartsByExecution[call.Execution!]
+        where start.ProcessCreatedAt > call.Done + Verdict.TimeTolerance && !call.Unreached.Contains(start.Node) && !HadStartedBefore(file, start, call.Done)
+        select new Violation("after reply", start.Job, start.ProcessCreatedAt, $"the execution was killed, acknowledged at {call.Done:HH:mm:ss.fff}: {start}");
 
     /// <summary>A backfill must not repeat a due time that already ran.</summary>
-    public static IEnumerable<Violation> BackfilledTwice(CaseFile file) =>
-        from due in file.Starts.Where(l => l.IsScheduled || file.Recorded(l.Execution) is { Trigger: "backfill" }).GroupBy(l => (l.Job, l.Due))
+    public static IEnumerable<Violation> BackfilledTwice(EvidenceIndex file) =>
+        from due in file.Starts.Where(l => l.IsScheduled || file.FindExecution(l.Execution) is { Trigger: "backfill" }).GroupBy(l => (l.Job, l.Due))
         let executions = due.Select(l => l.Execution).Distinct().ToList()
-        where executions.Count > 1 && !file.WasDeleted(due.Key.Job, due.Key.Due, due.Max(l => l.Born))
-        select new Violation("backfill", due.Key.Job, due.Max(l => l.Born), $"one due time has run more than once: {string.Join(", ", executions)}");
+        where executions.Count > 1 && !file.WasDeleted(due.Key.Job, due.Key.Due, due.Max(l => l.ProcessCreatedAt))
+        select new Violation("backfill", due.Key.Job, due.Max(l => l.ProcessCreatedAt), $"one due time has run more than once: {string.Join(", ", executions)}");
 
     // The margins are needed because process creation times read slightly early, and runs start within milliseconds of a resume.
-    private static Span? Holding(CaseFile file, LedgerLine start) =>
-        file.Timelines.GetValueOrDefault(start.Job)?.FirstOrDefault(s => s.From + Verdict.Grain < start.Born && start.Born + Verdict.Grain < s.To);
+    private static JobStateSpan? FindStateAtStart(EvidenceIndex file, LedgerLine start) =>
+        file.Timelines.GetValueOrDefault(start.Job)?.FirstOrDefault(s => s.From + Verdict.TimeTolerance < start.ProcessCreatedAt && start.ProcessCreatedAt + Verdict.TimeTolerance < s.To);
 
     // If the executor had already begun the launch, the process may be created slightly after the response.
-    private static bool HadStartedBefore(CaseFile file, LedgerLine start, DateTimeOffset answered) =>
-        file.Recorded(start)?.StartedAt is { } begun && begun <= answered + file.ShiftOf(start.Node, start.Born);
+    private static bool HadStartedBefore(EvidenceIndex file, LedgerLine start, DateTimeOffset answered) =>
+        file.FindAttempt(start)?.StartedAt is { } begun && begun <= answered + file.GetClockOffset(start.Node, start.ProcessCreatedAt);
 
-    private static bool DeletedLater(CaseFile file, ClientCall run) =>
+    private static bool WasDeletedLater(EvidenceIndex file, ClientCall run) =>
         file.Evidence.Calls.Any(c => c.Kind == CallKind.Delete && c.Job == run.Job && c.Done >= run.Sent);
 }

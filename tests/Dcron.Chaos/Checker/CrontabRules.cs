@@ -8,9 +8,9 @@ internal static class CrontabRules
     // A line cannot set its retention, so a long run exceeds the default of 1,000 executions, which includes those that never started.
     private const int RunsInHistory = 500;
 
-    public static IEnumerable<Violation> Broken(CaseFile file) => Broken(file.Evidence.LineRuns, file.Evidence.LineHistory, file.Evidence.End);
+    public static IEnumerable<Violation> Check(EvidenceIndex file) => Check(file.Evidence.LineRuns, file.Evidence.LineHistory, file.Evidence.End);
 
-    public static IEnumerable<Violation> Broken(IReadOnlyList<LineRun> runs, IReadOnlyList<RecordedExecution> history, DateTimeOffset at)
+    public static IEnumerable<Violation> Check(IReadOnlyList<LineRun> runs, IReadOnlyList<RecordedExecution> history, DateTimeOffset at)
     {
         var ended = history.Where(execution => execution.Outcome is not (null or "Skipped")).Select(execution => execution.Id).ToHashSet();
         ended.UnionWith(runs.GroupBy(run => run.Job).SelectMany(ofJob => ofJob.SkipLast(RunsInHistory)).Select(run => run.Execution));

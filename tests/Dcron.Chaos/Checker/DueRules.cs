@@ -6,21 +6,21 @@ namespace Dcron.Chaos.Checker;
 internal static class DueRules
 {
     /// <summary>A due time that a calendar excludes must not start. Manual runs are exempt.</summary>
-    public static IEnumerable<Violation> StartedThoughExcluded(CaseFile file) =>
+    public static IEnumerable<Violation> StartedThoughExcluded(EvidenceIndex file) =>
         from start in file.Starts
-        where file.Job(start).Exclusion is { } exclusion && exclusion.Covers(start.Due)
-        where start.IsScheduled || file.Recorded(start.Execution) is { Trigger: "backfill" }
-        select new Violation("excluded", start.Job, start.Born, $"calendar {file.Job(start).Exclusion!.Calendar} excludes its due time: {start}");
+        where file.GetJob(start).Exclusion is { } exclusion && exclusion.Covers(start.Due)
+        where start.IsScheduled || file.FindExecution(start.Execution) is { Trigger: "backfill" }
+        select new Violation("excluded", start.Job, start.ProcessCreatedAt, $"calendar {file.GetJob(start).Exclusion!.Calendar} excludes its due time: {start}");
 
     /// <summary>A skip must name the calendar as its reason exactly when the calendar excludes the due time.</summary>
-    public static IEnumerable<Violation> SkippedForAnotherReason(CaseFile file) =>
+    public static IEnumerable<Violation> SkippedForAnotherReason(EvidenceIndex file) =>
         from entry in file.Evidence.Accounting
         where entry.Outcome == "Skipped" && file.Evidence.Jobs[entry.Job].Exclusion is { } exclusion
             && exclusion.Covers(entry.Due) != entry.Reason.Contains($"'{exclusion.Calendar}'", StringComparison.Ordinal)
         select new Violation("excluded", entry.Job, entry.Due, $"{entry.Job}, due {entry.Due:HH:mm:ss}, is skipped for another reason than whether its calendar excludes it: {entry.Reason}");
 
     /// <summary>A jittered start time must be within the jitter window, and the job must not start before it.</summary>
-    public static IEnumerable<Violation> OutsideJitter(CaseFile file)
+    public static IEnumerable<Violation> OutsideJitter(EvidenceIndex file)
     {
         foreach (var ((job, due), at) in file.Evidence.StartTimes)
         {
@@ -30,8 +30,8 @@ internal static class DueRules
 
         foreach (var start in file.Starts.Where(l => l.IsScheduled))
         {
-            if (file.Evidence.StartTimes.TryGetValue((start.Job, start.Due), out var at) && start.Born < at - Verdict.Grain - file.ShiftOf(start.Node, start.Born))
-                yield return new Violation("jitter", start.Job, start.Born, $"started {(at - start.Born).TotalMilliseconds:0} ms before {at:HH:mm:ss}, its start by the job's jitter: {start}");
+            if (file.Evidence.StartTimes.TryGetValue((start.Job, start.Due), out var at) && start.ProcessCreatedAt < at - Verdict.TimeTolerance - file.GetClockOffset(start.Node, start.ProcessCreatedAt))
+                yield return new Violation("jitter", start.Job, start.ProcessCreatedAt, $"started {(at - start.ProcessCreatedAt).TotalMilliseconds:0} ms before {at:HH:mm:ss}, its start by the job's jitter: {start}");
         }
     }
 }

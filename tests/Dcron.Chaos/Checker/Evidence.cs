@@ -12,7 +12,7 @@ internal sealed record Evidence
     public required IReadOnlyDictionary<string, ChaosJob> Jobs { get; init; }
 
     /// <summary>The names of the jobs that Dcron had at the end.</summary>
-    public required IReadOnlySet<string> Present { get; init; }
+    public required IReadOnlySet<string> JobsAtEnd { get; init; }
 
     public required IReadOnlyList<LedgerLine> Ledger { get; init; }
 
@@ -56,10 +56,10 @@ internal sealed record Evidence
     public required DateTimeOffset End { get; init; }
 
     /// <summary>The nodes on which each execution was seen armed.</summary>
-    public ILookup<string, string> Handouts { get; init; } = Array.Empty<string>().ToLookup(node => node);
+    public ILookup<string, string> ArmedNodes { get; init; } = Array.Empty<string>().ToLookup(node => node);
 
     /// <summary>Whether a fault was active on the node in the time range.</summary>
-    public bool WasStruck(string node, DateTimeOffset from, DateTimeOffset to) =>
+    public bool HadFault(string node, DateTimeOffset from, DateTimeOffset to) =>
         Faults.Any(f => f.From <= to && from <= f.To && f.Target.Split(' ').Contains(node));
 
     /// <summary>Whether the node's process ended in the time range.</summary>

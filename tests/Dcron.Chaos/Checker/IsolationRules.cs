@@ -11,20 +11,20 @@ internal static class IsolationRules
     public static readonly TimeSpan Recovery = TimeSpan.FromSeconds(20);
 
     /// <summary>A healthy job must keep starting alongside hung, huge and noisy jobs.</summary>
-    public static IEnumerable<Violation> HealthyJobStarved(CaseFile file) =>
-        from probe in Overdue(file.Evidence, Expectation.HealthyJobStarts)
+    public static IEnumerable<Violation> HealthyJobStarved(EvidenceIndex file) =>
+        from probe in FindOverdueProbes(file.Evidence, Expectation.HealthyJobStarts)
         select new Violation("starved", HostileJobs.Canary, probe.From, $"a healthy job did not start on {probe.Node} for a minute beside {probe.Fault} jobs");
 
     /// <summary>The health check must report a node that starts nothing within a minute.</summary>
-    public static IEnumerable<Violation> StallNotReported(CaseFile file) =>
-        from probe in Overdue(file.Evidence, Expectation.StallIsReported)
+    public static IEnumerable<Violation> StallNotReported(EvidenceIndex file) =>
+        from probe in FindOverdueProbes(file.Evidence, Expectation.StallIsReported)
         select new Violation("silent stall", HostileJobs.Canary, probe.From, $"nothing started on {probe.Node} for a minute, and health did not report it");
 
-    private static IEnumerable<IsolationProbe> Overdue(Evidence evidence, Expectation expectation) =>
+    private static IEnumerable<IsolationProbe> FindOverdueProbes(Evidence evidence, Expectation expectation) =>
         // A restarted node has free slots again, and may be down for a reason unrelated to the jobs.
-        evidence.Probes.Where(p => p.Expectation == expectation && !evidence.HasDied(p.Node, p.FaultBegan, p.To) && p.To - CalmSince(evidence, p) > Limit);
+        evidence.Probes.Where(p => p.Expectation == expectation && !evidence.HasDied(p.Node, p.FaultBegan, p.To) && p.To - GetUndisturbedSince(evidence, p) > Limit);
 
-    private static DateTimeOffset CalmSince(Evidence evidence, IsolationProbe probe) =>
+    private static DateTimeOffset GetUndisturbedSince(Evidence evidence, IsolationProbe probe) =>
         evidence.Faults.Where(f => f.From <= probe.To && (f.Kind, f.Target) != (probe.Fault, probe.Node)).Select(f => f.To)
             .Concat(evidence.Deaths.Select(d => d.At).Concat(evidence.Terms.Select(t => t.At)).Where(at => at <= probe.To))
             .Select(at => at + Recovery).Append(probe.From).Max();

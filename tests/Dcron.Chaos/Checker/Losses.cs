@@ -6,27 +6,27 @@ namespace Dcron.Chaos.Checker;
 internal static class Losses
 {
     // Dcron learns of a node's failure shortly after it happens.
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan DetectionSlack = TimeSpan.FromSeconds(1);
 
-    public static IEnumerable<Loss> Of(Evidence evidence)
+    public static IEnumerable<Loss> Classify(Evidence evidence)
     {
-        var file = new CaseFile(evidence);
+        var file = new EvidenceIndex(evidence);
         return from execution in evidence.History
                from attempt in execution.Attempts
                where attempt.Outcome == "Lost"
-               select new Loss(execution.Id, attempt, CauseOf(file, execution.Id, attempt));
+               select new Loss(execution.Id, attempt, GetCause(file, execution.Id, attempt));
     }
 
-    private static LossCause CauseOf(CaseFile file, string execution, RecordedAttempt attempt)
+    private static LossCause GetCause(EvidenceIndex file, string execution, RecordedAttempt attempt)
     {
-        var start = file.StartsOf[execution].FirstOrDefault(l => l.Node == attempt.Node && l.Attempt == attempt.Number);
-        var from = (start?.Born ?? ExecutionName.Due(execution)) - Lateness.ArmedAhead;
-        var to = attempt.FinishedAt + Moment ?? file.Evidence.End;
-        if (!file.Evidence.WasStruck(attempt.Node, from, to)) return LossCause.NoFault;
+        var start = file.StartsByExecution[execution].FirstOrDefault(l => l.Node == attempt.Node && l.Attempt == attempt.Number);
+        var from = (start?.ProcessCreatedAt ?? ExecutionName.GetDueTime(execution)) - Lateness.ArmedAhead;
+        var to = attempt.FinishedAt + DetectionSlack ?? file.Evidence.End;
+        if (!file.Evidence.HadFault(attempt.Node, from, to)) return LossCause.NoFault;
         if (start is null) return LossCause.InDoubt;
-        return file.Survival.Of(start) switch
+        return file.Survival.GetExposure(start) switch
         {
-            Exposure.MachineLost => file.EndOf(start) is null ? LossCause.MachineLost : LossCause.ResultLost,
+            Exposure.MachineLost => file.FindEndTime(start) is null ? LossCause.MachineLost : LossCause.ResultLost,
             Exposure.Terminated => LossCause.Terminated,
             Exposure.AwayTooLong => LossCause.AwayTooLong,
             Exposure.ProcessEnded when file.Survival.WasKilledOrRestarted(start) => LossCause.Killed,

@@ -23,7 +23,7 @@ internal enum Exposure
 }
 
 /// <summary>Finds the <see cref="Exposure"/> of each command. A node can launch only while connected to a scheduler, so it counts as absent between two of its launches in the ledger. This avoids relying on the node status that Dcron reports.</summary>
-internal sealed class Survival(CaseFile file)
+internal sealed class Survival(EvidenceIndex file)
 {
     /// <summary>The default of dcron.executor.return-grace.</summary>
     public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
@@ -32,49 +32,49 @@ internal sealed class Survival(CaseFile file)
     private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(11);
 
     // Covers shifted clocks, and a start that the shim had queued when its node died.
-    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan TimingSlack = TimeSpan.FromSeconds(1);
 
     // A result can still be unacknowledged for this long after the command has exited.
-    private static readonly TimeSpan Delivery = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan ResultDeliveryTime = TimeSpan.FromSeconds(5);
 
     private readonly Evidence evidence = file.Evidence;
     private readonly ILookup<string, FaultSpan> faults = file.Evidence.Faults.ToLookup(f => f.Target);
     private readonly Dictionary<string, List<DateTimeOffset>> launches =
-        file.Starts.GroupBy(l => l.Node).ToDictionary(node => node.Key, node => node.Select(l => l.Born).Order().ToList());
+        file.Starts.GroupBy(l => l.Node).ToDictionary(node => node.Key, node => node.Select(l => l.ProcessCreatedAt).Order().ToList());
 
     /// <summary>The commands that guarantee P11 (adoption) covers.</summary>
-    public IEnumerable<LedgerLine> Protected => file.Starts.Where(IsProtected);
+    public IEnumerable<LedgerLine> ProtectedCommands => file.Starts.Where(IsProtected);
 
-    public bool IsProtected(LedgerLine start) => evidence.ReturnGrace is not null && Of(start) == Exposure.ProcessEnded;
+    public bool IsProtected(LedgerLine start) => evidence.ReturnGrace is not null && GetExposure(start) == Exposure.ProcessEnded;
 
-    public Exposure Of(LedgerLine start)
+    public Exposure GetExposure(LedgerLine start)
     {
-        var (until, longestAbsence) = Window(start);
-        if (WasStruck(start, until, "crash")) return Exposure.MachineLost;
-        if (WasStruck(start, until, "term", "roll")) return Exposure.Terminated;
-        if (!file.Died(start.Node, start.Born - Moment, until)) return Exposure.None;
+        var (until, longestAbsence) = GetExposureWindow(start);
+        if (HadFault(start, until, "crash")) return Exposure.MachineLost;
+        if (HadFault(start, until, "term", "roll")) return Exposure.Terminated;
+        if (!file.DiedBetween(start.Node, start.ProcessCreatedAt - TimingSlack, until)) return Exposure.None;
         return longestAbsence > evidence.ReturnGrace - FenceMargin ? Exposure.AwayTooLong : Exposure.ProcessEnded;
     }
 
     /// <summary>Whether the node's process was killed or restarted by a fault, and did not exit by itself.</summary>
-    public bool WasKilledOrRestarted(LedgerLine start) => WasStruck(start, Window(start).Until, "kill", "restart");
+    public bool WasKilledOrRestarted(LedgerLine start) => HadFault(start, GetExposureWindow(start).Until, "kill", "restart");
 
     /// <summary>The history is written after the scheduler has the result, and much later during a store outage. Until then, only the shim has the output.</summary>
-    public bool MayHaveLostOutput(LedgerLine start) => WasStruck(start, Window(start).Until + ReturnGrace, "crash", "term", "roll");
+    public bool MayHaveLostOutput(LedgerLine start) => HadFault(start, GetExposureWindow(start).Until + ReturnGrace, "crash", "term", "roll");
 
-    private bool WasStruck(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
-        faults[start.Node].Any(f => f.From <= until && start.Born <= f.To && kinds.Contains(f.Kind));
+    private bool HadFault(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
+        faults[start.Node].Any(f => f.From <= until && start.ProcessCreatedAt <= f.To && kinds.Contains(f.Kind));
 
     // The window lasts until the node's first launch after the command finished. All nodes are back at the end of the run.
-    private (DateTimeOffset Until, TimeSpan LongestAbsence) Window(LedgerLine start)
+    private (DateTimeOffset Until, TimeSpan LongestAbsence) GetExposureWindow(LedgerLine start)
     {
-        var record = file.Recorded(start);
+        var record = file.FindAttempt(start);
         var over = record is { Outcome: "Lost", FinishedAt: { } lost }
-            ? lost + Moment
-            : (file.EndOf(start) ?? record?.FinishedAt ?? evidence.End) + Delivery;
+            ? lost + TimingSlack
+            : (file.FindEndTime(start) ?? record?.FinishedAt ?? evidence.End) + ResultDeliveryTime;
         var times = launches[start.Node];
-        var (until, longest) = (start.Born, TimeSpan.Zero);
-        for (var i = times.BinarySearch(start.Born) + 1; until < over; i++)
+        var (until, longest) = (start.ProcessCreatedAt, TimeSpan.Zero);
+        for (var i = times.BinarySearch(start.ProcessCreatedAt) + 1; until < over; i++)
         {
             var next = i < times.Count ? times[i] : new[] { over, evidence.End }.Max();
             if (next - until > longest) longest = next - until;

@@ -6,33 +6,33 @@ namespace Dcron.Chaos.Checker;
 internal static class SurvivalRules
 {
     /// <summary>The command must not be Lost, and the history must have its true exit code and output.</summary>
-    public static IEnumerable<Violation> NotSurvived(CaseFile file) =>
-        from start in file.Survival.Protected
-        let record = file.Recorded(start)
+    public static IEnumerable<Violation> NotSurvived(EvidenceIndex file) =>
+        from start in file.Survival.ProtectedCommands
+        let record = file.FindAttempt(start)
         // HistoryRules report a missing or unfinished record.
         where record is { Outcome: not null }
-        let problem = WrongResult(file, start, record) ?? WrongOutput(file, start)
+        let problem = FindResultProblem(file, start, record) ?? FindOutputProblem(file, start)
         where problem is not null
-        select new Violation("survival", start.Job, record.FinishedAt ?? start.Born, $"only its node's process ended, but {problem}: {start}");
+        select new Violation("survival", start.Job, record.FinishedAt ?? start.ProcessCreatedAt, $"only its node's process ended, but {problem}: {start}");
 
-    private static string? WrongResult(CaseFile file, LedgerLine start, RecordedAttempt record)
+    private static string? FindResultProblem(EvidenceIndex file, LedgerLine start, RecordedAttempt record)
     {
-        var job = file.Job(start);
+        var job = file.GetJob(start);
         if (record.Outcome == "Lost") return $"it is Lost ({record.Reason})";
         // StopRules and OverlapRules check that the termination was requested and took effect.
         if (record.Outcome == "Cancelled" || (record.Outcome == "TimedOut" && job.Timeout is not null)) return null;
-        if (file.EndOf(start) is null) return $"it did not run to its end ({record.Outcome}: {record.Reason})";
-        var code = job.ExitCodeOf(start);
+        if (file.FindEndTime(start) is null) return $"it did not run to its end ({record.Outcome}: {record.Reason})";
+        var code = job.GetExpectedExitCode(start);
         return (record.Outcome, record.ExitCode) == (code == 0 ? "Succeeded" : "Failed", code)
             ? null
             : $"it exited with {code} and is recorded as {record.Outcome} with exit code '{record.ExitCode}'";
     }
 
-    private static string? WrongOutput(CaseFile file, LedgerLine start)
+    private static string? FindOutputProblem(EvidenceIndex file, LedgerLine start)
     {
         var output = file.Evidence.Outputs.GetValueOrDefault((start.Execution, start.Node, start.Attempt), "");
-        var (first, last) = ChaosJob.OutputOf(start);
-        var isTrue = output == first + last || (output == first && file.EndOf(start) is null);
-        return isTrue || (output.Length == 0 && file.Survival.MayHaveLostOutput(start)) ? null : $"its output is '{output.ReplaceLineEndings("\\n")}'";
+        var (first, last) = ChaosJob.GetExpectedOutput(start);
+        var isCorrect = output == first + last || (output == first && file.FindEndTime(start) is null);
+        return isCorrect || (output.Length == 0 && file.Survival.MayHaveLostOutput(start)) ? null : $"its output is '{output.ReplaceLineEndings("\\n")}'";
     }
 }

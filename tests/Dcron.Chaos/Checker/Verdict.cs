@@ -4,9 +4,9 @@ namespace Dcron.Chaos.Checker;
 internal static class Verdict
 {
     /// <summary>The time resolution of the ledger, the kernel and the clocks.</summary>
-    public static readonly TimeSpan Grain = TimeSpan.FromMilliseconds(50);
+    public static readonly TimeSpan TimeTolerance = TimeSpan.FromMilliseconds(50);
 
-    private static readonly Func<CaseFile, IEnumerable<Violation>>[] Rules =
+    private static readonly Func<EvidenceIndex, IEnumerable<Violation>>[] Rules =
     [
         LaunchRules.StartedTwice,
         LaunchRules.TooEarly,
@@ -14,31 +14,31 @@ internal static class Verdict
         OverlapRules.SkippedInsteadOfQueued,
         OverlapRules.NotEnded,
         OverlapRules.OverLimit,
-        StopRules.CancelledByNobody,
+        StopRules.CancelledWithoutRequest,
         SurvivalRules.NotSurvived,
         DueRules.StartedThoughExcluded,
         DueRules.SkippedForAnotherReason,
         DueRules.OutsideJitter,
-        FollowRules.NotFollowed,
-        FollowRules.FollowedNothing,
+        FollowRules.DependentRunMissing,
+        FollowRules.StartedWithoutUpstreamResult,
         ClientRules.StartedAfterReply,
         ClientRules.StartedAfterKill,
-        ClientRules.RunForgotten,
-        ClientRules.RunDoubled,
+        ClientRules.AcknowledgedRunMissing,
+        ClientRules.RunDuplicated,
         ClientRules.BackfilledTwice,
         HistoryRules.NotAccountedFor,
         HistoryRules.NotFinal,
         HistoryRules.StartedWithoutRecord,
         HistoryRules.RecordedWithoutStart,
-        CrontabRules.Broken,
+        CrontabRules.Check,
         IsolationRules.HealthyJobStarved,
         IsolationRules.StallNotReported,
     ];
 
     /// <summary>Returns all violations in chronological order.</summary>
-    public static IReadOnlyList<Violation> Of(Evidence evidence)
+    public static IReadOnlyList<Violation> FindViolations(Evidence evidence)
     {
-        var file = new CaseFile(evidence);
+        var file = new EvidenceIndex(evidence);
         return [.. Rules.SelectMany(r => r(file)).OrderBy(v => v.At)];
     }
 }

@@ -6,23 +6,23 @@ internal static class ClockFaults
     // Below the supported clock skew of one second. Dcron's guarantees are weaker beyond that: see docs/internals/guarantees.md.
     private const int MaxMilliseconds = 900;
 
-    public static async Task ShiftAsync(Arena arena, Random random, CancellationToken stop)
+    public static async Task ShiftAsync(FaultContext arena, Random random, CancellationToken stop)
     {
-        if (await arena.TakeNodeAsync(random, stop, n => n.ClockFile is not null) is not { } node) return;
+        if (await arena.ReserveNodeAsync(random, stop, n => n.ClockFile is not null) is not { } node) return;
         var by = TimeSpan.FromMilliseconds(random.Next(-MaxMilliseconds, MaxMilliseconds));
         var from = TimeProvider.System.GetUtcNow();
         try
         {
-            using var span = arena.Begin("clock", $"{node.Name} by {by.TotalMilliseconds} ms");
+            using var span = arena.BeginFault("clock", $"{node.Name} by {by.TotalMilliseconds} ms");
             await File.WriteAllTextAsync(node.ClockFile!, $"{by.TotalSeconds:+0.000;-0.000}", CancellationToken.None);
-            await Faults.HoldAsync(random, 5, 30, stop);
+            await Faults.WaitRandomAsync(random, 5, 30, stop);
             await File.WriteAllTextAsync(node.ClockFile!, "+0", CancellationToken.None);
         }
         finally
         {
             // libfaketime rereads the file once a second, so the shift ends with a delay.
-            arena.Shifted(new ClockShift(node.Name, from, TimeProvider.System.GetUtcNow().AddSeconds(3), by));
-            node.GiveBack();
+            arena.RecordClockShift(new ClockShift(node.Name, from, TimeProvider.System.GetUtcNow().AddSeconds(3), by));
+            node.Release();
         }
     }
 }

@@ -10,23 +10,23 @@ internal static class JobFaults
     private const int Slots = 200;
 
     /// <summary>Twenty jobs hang, and request twenty more slots every second.</summary>
-    public static Task HangAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "hung", async strike =>
+    public static Task HangAsync(FaultContext arena, Random random, CancellationToken stop) => JobFaultRun.RunAsync(arena, random, "hung", async strike =>
     {
-        await strike.PutAsync(20, () => HostileJobs.Hung(strike.Node, strike.HungStarts, strike.Gate));
-        if (!await strike.UntilHungAsync(Slots / 2)) return;
+        await strike.PutAsync(20, () => HostileJobs.Hung(strike.Node, strike.HungStartsFile, strike.GateFile));
+        if (!await strike.WaitForHungAttemptsAsync(Slots / 2)) return;
         // Without reserved slots, the hung jobs would hold every slot after this wait, including those that other jobs held at first.
-        await Faults.HoldAsync(random, 10, 15, stop);
+        await Faults.WaitRandomAsync(random, 10, 15, stop);
         await strike.ProbeHealthyAsync();
     }, stop);
 
     /// <summary>One distinct job hangs in each slot, so nothing else starts on the node.</summary>
-    public static Task StallAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "stall", async strike =>
+    public static Task StallAsync(FaultContext arena, Random random, CancellationToken stop) => JobFaultRun.RunAsync(arena, random, "stall", async strike =>
     {
-        await strike.PutAsync(Slots, () => HostileJobs.HungOnce(strike.Node, strike.HungStarts, strike.Gate));
-        if (await strike.UntilHungAsync(Slots)) await strike.ProbeStallAsync();
+        await strike.PutAsync(Slots, () => HostileJobs.HungOnce(strike.Node, strike.HungStartsFile, strike.GateFile));
+        if (await strike.WaitForHungAttemptsAsync(Slots)) await strike.ProbeStallAsync();
     }, stop);
 
-    public static Task HugeAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "huge", async strike =>
+    public static Task HugeAsync(FaultContext arena, Random random, CancellationToken stop) => JobFaultRun.RunAsync(arena, random, "huge", async strike =>
     {
         await strike.PutAsync(8, () => HostileJobs.Huge(strike.Node));
         // Wait out the armed attempts, which start even when new orders are blocked.
@@ -34,10 +34,10 @@ internal static class JobFaults
         await strike.ProbeHealthyAsync();
     }, stop);
 
-    public static Task NoisyAsync(Arena arena, Random random, CancellationToken stop) => JobStrike.RunAsync(arena, random, "noisy", async strike =>
+    public static Task NoisyAsync(FaultContext arena, Random random, CancellationToken stop) => JobFaultRun.RunAsync(arena, random, "noisy", async strike =>
     {
         await strike.PutAsync(3, () => HostileJobs.Noisy(strike.Node));
-        await Faults.HoldAsync(random, 10, 20, stop);
+        await Faults.WaitRandomAsync(random, 10, 20, stop);
         await strike.ProbeHealthyAsync();
     }, stop);
 }

@@ -5,97 +5,97 @@ namespace Dcron.Chaos.Nemesis;
 /// <summary>Faults that affect a node's process.</summary>
 internal static class NodeFaults
 {
-    private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>kill -9 of the node's process group. Its shims and their commands keep running.</summary>
-    public static Task KillAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "kill", async node =>
+    public static Task KillAsync(FaultContext arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "kill", async node =>
     {
-        await using var held = await node.Process.HoldAsync("killed");
+        await using var held = await node.Process.BlockRestartAsync("killed");
         node.Process.Send(Signal.Kill);
         await StayDownAsync(arena, random, 20, stop);
     });
 
     /// <summary>Simulates a machine crash by killing every process on it.</summary>
-    public static Task CrashAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "crash", async node =>
+    public static Task CrashAsync(FaultContext arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "crash", async node =>
     {
-        await using var held = await node.Process.HoldAsync("crashed with all it ran");
+        await using var held = await node.Process.BlockRestartAsync("crashed with all it ran");
         node.Process.Send(Signal.Kill);
         // Repeat, because a shim may start a command after the processes are listed and before it is killed.
-        await Wait.UntilAsync($"all processes of {node.Name} have ended", EndsWithin, async () =>
+        await Wait.UntilAsync($"all processes of {node.Name} have ended", ExitTimeout, async () =>
         {
-            var processes = await arena.Network.ProcessesAsync(node.Machine);
+            var processes = await arena.Network.GetProcessIdsAsync(node.Machine);
             foreach (var process in processes) Tool.Signal(process, Signal.Kill);
             return processes.Count == 0;
         }, CancellationToken.None);
         await StayDownAsync(arena, random, 20, stop);
     });
 
-    public static Task StopAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "stop", async node =>
+    public static Task StopAsync(FaultContext arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "stop", async node =>
     {
         node.Process.Send(Signal.Stop);
-        await Faults.HoldAsync(random, 1, arena.Longest(30), stop);
+        await Faults.WaitRandomAsync(random, 1, arena.CapDuration(30), stop);
         node.Process.Send(Signal.Continue);
     });
 
     /// <summary>SIGTERM: the node returns its armed attempts, waits for running ones and leaves the cluster.</summary>
-    public static Task TerminateAsync(Arena arena, Random random, CancellationToken stop) =>
-        WithNodeAsync(arena, random, stop, "term", node => DrainAsync(arena, node, Signal.Terminate, random, 15, stop));
+    public static Task TerminateAsync(FaultContext arena, Random random, CancellationToken stop) =>
+        WithNodeAsync(arena, random, stop, "term", node => SignalAndWaitForExitAsync(arena, node, Signal.Terminate, random, 15, stop));
 
     /// <summary>SIGUSR2, as systemctl restart sends it: the node exits, and leaves its commands to its successor.</summary>
-    public static Task RestartAsync(Arena arena, Random random, CancellationToken stop) =>
-        WithNodeAsync(arena, random, stop, "restart", node => DrainAsync(arena, node, Signal.User2, random, 1, stop));
+    public static Task RestartAsync(FaultContext arena, Random random, CancellationToken stop) =>
+        WithNodeAsync(arena, random, stop, "restart", node => SignalAndWaitForExitAsync(arena, node, Signal.User2, random, 1, stop));
 
     /// <summary>Sends SIGTERM to one node after another, as in a rolling upgrade.</summary>
-    public static async Task RollAsync(Arena arena, Random random, CancellationToken stop)
+    public static async Task RollAsync(FaultContext arena, Random random, CancellationToken stop)
     {
         foreach (var node in arena.Cluster.Nodes.OrderBy(_ => random.Next()).Take(4))
         {
-            if (stop.IsCancellationRequested || !node.TryTake()) continue;
+            if (stop.IsCancellationRequested || !node.TryReserve()) continue;
             try
             {
-                using var span = arena.Begin("roll", node.Name);
-                await DrainAsync(arena, node, Signal.Terminate, random, 1, stop);
+                using var span = arena.BeginFault("roll", node.Name);
+                await SignalAndWaitForExitAsync(arena, node, Signal.Terminate, random, 1, stop);
                 await Wait.ForAsync(TimeSpan.FromSeconds(5), stop);
             }
             finally
             {
-                node.GiveBack();
+                node.Release();
             }
         }
     }
 
-    private static async Task DrainAsync(Arena arena, DcronNode node, Signal signal, Random random, int most, CancellationToken stop)
+    private static async Task SignalAndWaitForExitAsync(FaultContext arena, DcronNode node, Signal signal, Random random, int most, CancellationToken stop)
     {
         var (how, name) = signal == Signal.User2 ? ("restarted", "SIGUSR2") : ("terminated", "SIGTERM");
-        await using var held = await node.Process.HoldAsync(how);
+        await using var held = await node.Process.BlockRestartAsync(how);
         node.Process.Send(signal);
         try
         {
-            await node.Process.EndAsync(CancellationToken.None).WaitAsync(EndsWithin, TimeProvider.System);
+            await node.Process.WaitForExitAsync(CancellationToken.None).WaitAsync(ExitTimeout, TimeProvider.System);
         }
         catch (TimeoutException)
         {
             // Escalate to SIGKILL, as a service manager does.
-            arena.Note($"{node.Name} has not ended {EndsWithin.TotalMinutes} minutes after {name}, and is killed");
+            arena.Log($"{node.Name} has not ended {ExitTimeout.TotalMinutes} minutes after {name}, and is killed");
             node.Process.Send(Signal.Kill);
         }
 
         await StayDownAsync(arena, random, most, stop);
     }
 
-    private static Task StayDownAsync(Arena arena, Random random, int most, CancellationToken stop) => arena.IsStorm ? Task.CompletedTask : Faults.HoldAsync(random, 0, most, stop);
+    private static Task StayDownAsync(FaultContext arena, Random random, int most, CancellationToken stop) => arena.IsStorm ? Task.CompletedTask : Faults.WaitRandomAsync(random, 0, most, stop);
 
-    private static async Task WithNodeAsync(Arena arena, Random random, CancellationToken stop, string kind, Func<DcronNode, Task> strike)
+    private static async Task WithNodeAsync(FaultContext arena, Random random, CancellationToken stop, string kind, Func<DcronNode, Task> strike)
     {
-        if (await arena.TakeNodeAsync(random, stop) is not { } node) return;
+        if (await arena.ReserveNodeAsync(random, stop) is not { } node) return;
         try
         {
-            using var span = arena.Begin(kind, node.Name);
+            using var span = arena.BeginFault(kind, node.Name);
             await strike(node);
         }
         finally
         {
-            node.GiveBack();
+            node.Release();
         }
     }
 }

@@ -10,12 +10,12 @@ namespace Dcron.Chaos.Operation;
 /// <summary>Sends API requests to the scheduler nodes in round-robin order, like a client with a list of endpoints.</summary>
 internal sealed class ApiClient(Cluster cluster) : IDisposable
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan RetryTimeout = TimeSpan.FromMinutes(3);
 
     /// <summary>The status returned when no HTTP response was received.</summary>
-    public const HttpStatusCode NoAnswer = default;
+    public const HttpStatusCode NoResponse = default;
 
-    private int turn;
+    private int requestCount;
 
     public HttpClient Http { get; } = new(new SocketsHttpHandler
     {
@@ -26,12 +26,12 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         Timeout = TimeSpan.FromSeconds(25),
     };
 
-    /// <summary>Sends one request to one node. If the status is <see cref="NoAnswer"/>, the body holds the error.</summary>
+    /// <summary>Sends one request to one node. If the status is <see cref="NoResponse"/>, the body holds the error.</summary>
     /// <param name="key">The idempotency key, or null for none.</param>
-    public async Task<(HttpStatusCode Status, string Body)> TryAsync(HttpMethod method, string path, object? document, CancellationToken stop, string? key = null)
+    public async Task<(HttpStatusCode Status, string Body)> TrySendAsync(HttpMethod method, string path, object? document, CancellationToken stop, string? key = null)
     {
         var nodes = cluster.SchedulerNodes;
-        var node = nodes[Interlocked.Increment(ref turn) % nodes.Count];
+        var node = nodes[Interlocked.Increment(ref requestCount) % nodes.Count];
         try
         {
             using var request = new HttpRequestMessage(method, new Uri(node.Api, path));
@@ -43,7 +43,7 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
         catch (Exception e) when (e is HttpRequestException or SocketException or IOException or TaskCanceledException)
         {
             stop.ThrowIfCancellationRequested();
-            return (NoAnswer, $"{node.Name}: {e.GetBaseException().Message}");
+            return (NoResponse, $"{node.Name}: {e.GetBaseException().Message}");
         }
     }
 
@@ -53,14 +53,14 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
     {
         JsonElement? found = null;
         var last = "";
-        var answered = await Wait.TryUntilAsync(Patience, async () =>
+        var answered = await Wait.TryUntilAsync(RetryTimeout, async () =>
         {
-            var (status, body) = await TryAsync(HttpMethod.Get, path, document: null, CancellationToken.None);
+            var (status, body) = await TrySendAsync(HttpMethod.Get, path, document: null, CancellationToken.None);
             last = $"{(int)status} {body}";
             if (status == HttpStatusCode.OK) found = JsonSerializer.Deserialize<JsonElement>(body);
             return status is HttpStatusCode.OK or HttpStatusCode.NotFound;
         });
-        return answered ? found : throw new ChaosException($"GET {path} has no answer after {Patience.TotalMinutes} minutes. The last: {last}");
+        return answered ? found : throw new ChaosException($"GET {path} has no answer after {RetryTimeout.TotalMinutes} minutes. The last: {last}");
     }
 
     /// <summary>Retries a PUT until it succeeds, without recording it for the checker.</summary>
@@ -68,37 +68,37 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
     public async Task PutAsync(string path, object document)
     {
         var last = "";
-        var done = await Wait.TryUntilAsync(Patience, async () =>
+        var done = await Wait.TryUntilAsync(RetryTimeout, async () =>
         {
-            var (status, body) = await TryAsync(HttpMethod.Put, path, document, CancellationToken.None);
+            var (status, body) = await TrySendAsync(HttpMethod.Put, path, document, CancellationToken.None);
             last = $"{(int)status} {body}";
             if (status == HttpStatusCode.BadRequest) throw new ChaosException($"PUT {path} was refused: {body}");
             return (int)status is >= 200 and < 300;
         });
-        if (!done) throw new ChaosException($"PUT {path} has no answer after {Patience.TotalMinutes} minutes. The last: {last}");
+        if (!done) throw new ChaosException($"PUT {path} has no answer after {RetryTimeout.TotalMinutes} minutes. The last: {last}");
     }
 
     /// <exception cref="ChaosException">No node accepted the request in time.</exception>
-    public Task DeleteAsync(string path) => Wait.UntilAsync($"DELETE {path} is answered", Patience, async () =>
-        (int)(await TryAsync(HttpMethod.Delete, path, document: null, CancellationToken.None)).Status is (>= 200 and < 300) or 404);
+    public Task DeleteAsync(string path) => Wait.UntilAsync($"DELETE {path} is answered", RetryTimeout, async () =>
+        (int)(await TrySendAsync(HttpMethod.Delete, path, document: null, CancellationToken.None)).Status is (>= 200 and < 300) or 404);
 
     /// <summary>Returns the IDs of a job's unfinished executions, or none if the single request fails.</summary>
-    public async Task<IReadOnlyList<string>> OpenAsync(string job, CancellationToken stop)
+    public async Task<IReadOnlyList<string>> GetOpenExecutionsAsync(string job, CancellationToken stop)
     {
-        var (status, body) = await TryAsync(HttpMethod.Get, $"api/jobs/{job}", document: null, stop);
+        var (status, body) = await TrySendAsync(HttpMethod.Get, $"api/jobs/{job}", document: null, stop);
         return status == HttpStatusCode.OK ? [.. JsonSerializer.Deserialize<JsonElement>(body).GetProperty("open").EnumerateArray().Select(o => o.GetProperty("id").GetString()!)] : [];
     }
 
     /// <summary>Returns the active scheduler and its term, or null if unknown.</summary>
-    public async Task<(string Node, long Term)?> SchedulerAsync(CancellationToken stop)
+    public async Task<(string Node, long Term)?> FindActiveSchedulerAsync(CancellationToken stop)
     {
         for (var i = 0; i < cluster.SchedulerNodes.Count; i++)
         {
-            using var hurry = CancellationTokenSource.CreateLinkedTokenSource(stop);
-            hurry.CancelAfter(TimeSpan.FromSeconds(3));
+            using var timeout = CancellationTokenSource.CreateLinkedTokenSource(stop);
+            timeout.CancelAfter(TimeSpan.FromSeconds(3));
             try
             {
-                var (status, body) = await TryAsync(HttpMethod.Get, "api/cluster", document: null, hurry.Token);
+                var (status, body) = await TrySendAsync(HttpMethod.Get, "api/cluster", document: null, timeout.Token);
                 if (status != HttpStatusCode.OK) continue;
                 var scheduler = JsonSerializer.Deserialize<JsonElement>(body).GetProperty("scheduler");
                 return (scheduler.GetProperty("node").GetString()!, scheduler.GetProperty("term").GetInt64());

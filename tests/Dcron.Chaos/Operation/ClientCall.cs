@@ -47,25 +47,25 @@ internal sealed record ClientCall(CallKind Kind, string Job, DateTimeOffset Sent
     /// <summary>The request was rejected with 409 Conflict, so it had no effect.</summary>
     public bool Refused { get; init; }
 
-    public string Answer { get; init; } = "";
+    public string Response { get; init; } = "";
 
     /// <summary>Whether the request may change a job's definition or pause state.</summary>
-    public bool Changes => Kind is CallKind.Put or CallKind.Pause or CallKind.Resume or CallKind.Delete or CallKind.PauseMany or CallKind.ResumeMany && !Refused;
+    public bool ChangesJobState => Kind is CallKind.Put or CallKind.Pause or CallKind.Resume or CallKind.Delete or CallKind.PauseMany or CallKind.ResumeMany && !Refused;
 
-    public bool Concerns(ChaosJob job) => Job.Length > 0 ? Job == job.Name : Team is null || Team == job.Team;
+    public bool AppliesTo(ChaosJob job) => Job.Length > 0 ? Job == job.Name : Team is null || Team == job.Team;
 
     public override string ToString()
     {
-        var definition = Definition is null ? "" : $" edition {Definition.Edition} '{Definition.Beat?.Schedule ?? "@manually"}'";
+        var definition = Definition is null ? "" : $" edition {Definition.Edition} '{Definition.Schedule?.CronExpression ?? "@manually"}'";
         var force = Forced ? " by force" : "";
         var key = Key is null ? "" : $" with key {Key}";
         var failure = Refused ? "refused" : "NOT acknowledged";
         var status = Acknowledged ? "acknowledged" : failure;
         var nodesLabel = Kind == CallKind.Kill ? "to stop it" : "unreached";
         var nodes = Unreached.IsEmpty ? "" : $", {nodesLabel} {string.Join(' ', Unreached)}";
-        var detail = Acknowledged ? Execution : Answer;
-        return $"{Sent:HH:mm:ss.fff}-{Done:HH:mm:ss.fff} {Kind.ToString().ToLowerInvariant()} {Whom}{definition}{force}{key} {status}{nodes} {detail}";
+        var detail = Acknowledged ? Execution : Response;
+        return $"{Sent:HH:mm:ss.fff}-{Done:HH:mm:ss.fff} {Kind.ToString().ToLowerInvariant()} {TargetDescription}{definition}{force}{key} {status}{nodes} {detail}";
     }
 
-    private string Whom => Job.Length > 0 ? Job : Team is null ? "all jobs" : $"all of {Team}";
+    private string TargetDescription => Job.Length > 0 ? Job : Team is null ? "all jobs" : $"all of {Team}";
 }

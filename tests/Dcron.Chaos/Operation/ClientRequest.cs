@@ -18,7 +18,7 @@ internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Metho
     public string? Execution { get; private init; }
 
     public static ClientRequest Put(ChaosJob job, string ledger) =>
-        new(CallKind.Put, job.Name, HttpMethod.Put, $"api/jobs/{job.Name}", job.Document(ledger)) { Definition = job };
+        new(CallKind.Put, job.Name, HttpMethod.Put, $"api/jobs/{job.Name}", job.ToDocument(ledger)) { Definition = job };
 
     public static ClientRequest Delete(string job) => new(CallKind.Delete, job, HttpMethod.Delete, $"api/jobs/{job}");
 
@@ -46,14 +46,14 @@ internal sealed record ClientRequest(CallKind Kind, string Job, HttpMethod Metho
         ? new(CallKind.ResumeMany, "", HttpMethod.Post, "api/cluster/resume")
         : new(CallKind.ResumeMany, "", HttpMethod.Delete, $"api/pauses/{id}") { Team = team };
 
-    public ClientCall Answered(DateTimeOffset sent, HttpStatusCode status, string body)
+    public ClientCall ToCall(DateTimeOffset sent, HttpStatusCode status, string body)
     {
         var gone = status == HttpStatusCode.NotFound;
         // A 404 counts as success here, because an earlier unacknowledged request may have done the deletion.
         var acknowledged = (int)status is >= 200 and < 300 || (gone && Kind is CallKind.Delete or CallKind.ResumeMany);
         var call = new ClientCall(Kind, Job, sent, TimeProvider.System.GetUtcNow(), acknowledged)
         {
-            Definition = Definition, Team = Team, Key = Key, Forced = Forced, Execution = Execution, Answer = $"{(int)status} {body}",
+            Definition = Definition, Team = Team, Key = Key, Forced = Forced, Execution = Execution, Response = $"{(int)status} {body}",
             Refused = status == HttpStatusCode.Conflict,
         };
         if (!acknowledged || gone) return call;

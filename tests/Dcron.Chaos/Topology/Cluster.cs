@@ -16,7 +16,7 @@ internal sealed class Cluster : IAsyncDisposable
 
     public IReadOnlyList<DcronNode> Nodes => nodes;
 
-    public IReadOnlyList<DcronNode> SchedulerNodes => [.. nodes.Where(n => n.Schedules)];
+    public IReadOnlyList<DcronNode> SchedulerNodes => [.. nodes.Where(n => n.IsScheduler)];
 
     public IReadOnlyList<NodeDeath> Deaths
     {
@@ -35,8 +35,8 @@ internal sealed class Cluster : IAsyncDisposable
     {
         var cluster = new Cluster { Enrollment = layout.Tls ? new Enrollment(network, dcrond, folder) : null };
         var machines = new List<(Machine Machine, bool Schedules)>();
-        for (var i = 1; i <= layout.Schedulers; i++) machines.Add((await network.AddAsync($"s{i}"), true));
-        for (var i = 1; i <= layout.Executors; i++) machines.Add((await network.AddAsync($"e{i}"), false));
+        for (var i = 1; i <= layout.Schedulers; i++) machines.Add((await network.AddMachineAsync($"s{i}"), true));
+        for (var i = 1; i <= layout.Executors; i++) machines.Add((await network.AddMachineAsync($"e{i}"), false));
         var seeds = string.Join(", ", machines.Take(layout.Schedulers).Select(m => $"\"akka.tcp://dcron@{m.Machine.Address}:4053\""));
         var limits = Path.Combine(folder, "limits.conf");
         await File.WriteAllTextAsync(limits, Pool.Narrow.Configuration);
@@ -49,30 +49,30 @@ internal sealed class Cluster : IAsyncDisposable
             else settings.AddRange([$"dcron.node.tags.zone={(cluster.nodes.Count % 2 == 0 ? "a" : "b")}", $"dcron.node.tags.host={machine.Name}"]);
             // Every second executor joins as a member. The others are linked, which is the default.
             if (!schedules && (cluster.nodes.Count - layout.Schedulers) % 2 == 1) settings.Add("dcron.node.connection=member");
-            string[] options = [.. schedules ? ["--config", store.Configuration.File, "--config", limits] : Array.Empty<string>(), .. Set(settings)];
+            string[] options = [.. schedules ? ["--config", store.Configuration.File, "--config", limits] : Array.Empty<string>(), .. ToSetArguments(settings)];
             string[] open =
             [
                 $"dcron.node.name={machine.Name}", $"dcron.data-dir={data}", $"akka.cluster.seed-nodes=[{seeds}]",
                 $"akka.remote.dot-netty.tcp.hostname={machine.Address}", "akka.remote.dot-netty.tcp.port=4053",
-                $"dcron.http.host={machine.Address}", "dcron.http.port=8080", $"dcron.security.allow-insecure={(network.IsReal ? "on" : "off")}",
+                $"dcron.http.host={machine.Address}", "dcron.http.port=8080", $"dcron.security.allow-insecure={(network.UsesNamespaces ? "on" : "off")}",
             ];
             string[] command = layout.Tls
                 ? [dcrond, "--config", Path.Combine(data, "node.conf")]
-                : [dcrond, "--config", schedules ? "seed.conf" : "executor.conf", .. options, .. Set(open)];
+                : [dcrond, "--config", schedules ? "seed.conf" : "executor.conf", .. options, .. ToSetArguments(open)];
             if (layout.Crontabs is { } crontabs && Crontabs.Nodes.Contains(machine.Name))
             {
                 crontabs.Deploy(machine.Name, version: 0);
-                command = [.. command, "--set", $"dcron.crontabs.system={crontabs.FileOf(machine.Name)}"];
+                command = [.. command, "--set", $"dcron.crontabs.system={crontabs.GetCrontabPath(machine.Name)}"];
             }
 
             var shifted = fakeTime is not null && machine.Name is "s3" or "e5" ? Path.Combine(folder, $"{machine.Name}.clock") : null;
             // setsid gives the node a process group of its own, as a service manager does.
-            string[] launch = ["setsid", .. network.On(machine, [.. command, "--set", $"dcron.executor.orphans={layout.Orphans}"])];
-            var environment = await EnvironmentAsync(folder, fakeTime, shifted);
+            string[] launch = ["setsid", .. network.WrapCommand(machine, [.. command, "--set", $"dcron.executor.orphans={layout.Orphans}"])];
+            var environment = await CreateEnvironmentAsync(folder, fakeTime, shifted);
             var process = new ManagedProcess(machine.Name, launch, environment, Path.Combine(logs, $"{machine.Name}.log"), events)
             {
-                OnStart = at => cluster.Began(new NodeLife(machine.Name, at, DateTimeOffset.MaxValue)),
-                OnEnd = (at, how) => cluster.Died(new NodeDeath(machine.Name, at, how)),
+                OnStart = at => cluster.RecordStart(new NodeLife(machine.Name, at, DateTimeOffset.MaxValue)),
+                OnEnd = (at, how) => cluster.RecordDeath(new NodeDeath(machine.Name, at, how)),
             };
             cluster.nodes.Add(new DcronNode(machine, schedules, process, shifted, layout.Tls));
             cluster.setups.Add((cluster.nodes[^1], roles, options));
@@ -88,7 +88,7 @@ internal sealed class Cluster : IAsyncDisposable
     }
 
     /// <summary>Whether every scheduler node is ready and sees all nodes as up.</summary>
-    public async Task<bool> IsWholeAsync(HttpClient http)
+    public async Task<bool> AreAllNodesUpAsync(HttpClient http)
     {
         foreach (var node in SchedulerNodes)
         {
@@ -106,14 +106,14 @@ internal sealed class Cluster : IAsyncDisposable
         foreach (var node in nodes) await node.Process.StopAsync();
     }
 
-    private static IEnumerable<string> Set(IEnumerable<string> settings) => settings.SelectMany(setting => new[] { "--set", setting });
+    private static IEnumerable<string> ToSetArguments(IEnumerable<string> settings) => settings.SelectMany(setting => new[] { "--set", setting });
 
-    private void Began(NodeLife life)
+    private void RecordStart(NodeLife life)
     {
         lock (deaths) lives.Add(life);
     }
 
-    private void Died(NodeDeath death)
+    private void RecordDeath(NodeDeath death)
     {
         lock (deaths)
         {
@@ -123,9 +123,9 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
-    private static async Task<IReadOnlyDictionary<string, string>> EnvironmentAsync(string folder, string? fakeTime, string? clockFile)
+    private static async Task<IReadOnlyDictionary<string, string>> CreateEnvironmentAsync(string folder, string? fakeTime, string? clockFile)
     {
-        var environment = new Dictionary<string, string> { ["DOTNET_gcServer"] = "0", ["DOTNET_TieredPGO"] = "0", [Leftovers.Variable] = folder };
+        var environment = new Dictionary<string, string> { ["DOTNET_gcServer"] = "0", ["DOTNET_TieredPGO"] = "0", [Leftovers.MarkerVariable] = folder };
         if (fakeTime is null || clockFile is null) return environment;
         await File.WriteAllTextAsync(clockFile, "+0");
         environment["LD_PRELOAD"] = fakeTime;

@@ -3,14 +3,14 @@ namespace Dcron.Chaos.Topology;
 /// <summary>One real dcrond on its machine.</summary>
 internal sealed class DcronNode(Machine machine, bool schedules, ManagedProcess process, string? clockFile, bool tls)
 {
-    private int taken;
+    private int reserved;
 
     public string Name => machine.Name;
 
     public Machine Machine => machine;
 
     /// <summary>True for a node with the scheduler and api roles, false for an executor-only node.</summary>
-    public bool Schedules => schedules;
+    public bool IsScheduler => schedules;
 
     public ManagedProcess Process => process;
 
@@ -20,9 +20,9 @@ internal sealed class DcronNode(Machine machine, bool schedules, ManagedProcess 
     public Uri Api => new($"{(tls ? "https" : "http")}://{machine.Address}:8080");
 
     /// <summary>Reserves the node for one fault. Returns false if another fault has reserved it.</summary>
-    public bool TryTake() => Interlocked.CompareExchange(ref taken, 1, 0) == 0;
+    public bool TryReserve() => Interlocked.CompareExchange(ref reserved, 1, 0) == 0;
 
-    public void GiveBack() => Volatile.Write(ref taken, 0);
+    public void Release() => Volatile.Write(ref reserved, 0);
 }
 
 /// <summary>The exit of a node's process.</summary>

@@ -18,8 +18,8 @@ internal sealed class Enrollment(INetwork network, string dcrond, string folder)
     public async Task RunAsync(IReadOnlyList<(DcronNode Node, string Roles, string[] Options)> nodes, HttpClient http, CancellationToken stop)
     {
         var (first, _, options) = nodes[0];
-        var said = await SetUpAsync(first, ["init", .. options]);
-        var token = said.Split().Single(word => word.StartsWith("dcron_", StringComparison.Ordinal));
+        var output = await SetUpAsync(first, ["init", .. options]);
+        var token = output.Split().Single(word => word.StartsWith("dcron_", StringComparison.Ordinal));
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token);
         Trust.CustomTrustStore.ImportFromPemFile(Path.Combine(folder, first.Name, "trust", "authorities.pem"));
         first.Process.Start();
@@ -36,7 +36,7 @@ internal sealed class Enrollment(INetwork network, string dcrond, string folder)
     private static async Task<string> InviteAsync(DcronNode first, string roles, HttpClient http, CancellationToken stop)
     {
         string? token = null;
-        await Wait.UntilAsync($"{first.Name} issues an invitation", Site.StartWithin, async () =>
+        await Wait.UntilAsync($"{first.Name} issues an invitation", ChaosEnvironment.StartupTimeout, async () =>
         {
             using var answer = await http.PostAsJsonAsync(new Uri(first.Api, "api/invitations"), new { roles }, stop);
             if (answer.IsSuccessStatusCode) token = (await answer.Content.ReadFromJsonAsync<JsonElement>(stop)).GetProperty("token").GetString();
@@ -49,7 +49,7 @@ internal sealed class Enrollment(INetwork network, string dcrond, string folder)
     private Task<string> SetUpAsync(DcronNode node, string[] arguments) => Tool.RunAsync("env",
     [
         $"XDG_CONFIG_HOME={folder}",
-        .. network.On(node.Machine, [dcrond, .. arguments]),
+        .. network.WrapCommand(node.Machine, [dcrond, .. arguments]),
         "--name", node.Name, "--address", node.Machine.Address, "--data-dir", Path.Combine(folder, node.Name),
     ]);
 }

@@ -18,11 +18,11 @@ internal sealed record Layout(int Schedulers, int Executors, bool SchedulersExec
     public Crontabs? Crontabs { get; init; }
 
     /// <summary>Three nodes with all roles.</summary>
-    public static readonly Layout Together = new(3, 0, SchedulersExecute: true);
+    public static readonly Layout AllRoles = new(3, 0, SchedulersExecute: true);
 
     /// <summary>Three nodes with all roles, and two executor-only nodes.</summary>
     public static readonly Layout Mixed = new(3, 2, SchedulersExecute: true);
 
     /// <summary>Three scheduler nodes that do not execute, and the given number of executors.</summary>
-    public static Layout Apart(int executors) => new(3, executors, SchedulersExecute: false);
+    public static Layout WithDedicatedExecutors(int executors) => new(3, executors, SchedulersExecute: false);
 }

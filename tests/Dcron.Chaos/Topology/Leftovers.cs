@@ -3,27 +3,27 @@ namespace Dcron.Chaos.Topology;
 /// <summary>Cleans up shims and commands, which outlive their nodes in separate sessions. They are identified by an environment variable inherited from the nodes. Its value is the run's private directory, so no other process matches.</summary>
 internal static class Leftovers
 {
-    public const string Variable = "CHAOS_SITE";
+    public const string MarkerVariable = "CHAOS_SITE";
 
-    private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan KillTimeout = TimeSpan.FromSeconds(30);
 
     /// <summary>Kills the run's processes and their children. Commands need not inherit the node's environment.</summary>
     /// <returns>False if some processes are still running.</returns>
-    public static Task<bool> KillAsync(string folder) => Wait.TryUntilAsync(EndWithin, () =>
+    public static Task<bool> KillAsync(string folder) => Wait.TryUntilAsync(KillTimeout, () =>
     {
-        var marked = Processes().Where(id => Read(id, "environ").Split('\0').Contains($"{Variable}={folder}")).ToHashSet();
+        var marked = ListProcessIds().Where(id => ReadProcFile(id, "environ").Split('\0').Contains($"{MarkerVariable}={folder}")).ToHashSet();
         // Stopped first, so that a shim starts nothing while its children are listed.
         foreach (var id in marked) Tool.Signal(id, Signal.Stop);
-        foreach (var id in Processes().Where(id => marked.Contains(ParentOf(id))).Concat(marked).ToList()) Tool.SignalGroup(id, Signal.Kill);
+        foreach (var id in ListProcessIds().Where(id => marked.Contains(GetParentId(id))).Concat(marked).ToList()) Tool.SignalGroup(id, Signal.Kill);
         return Task.FromResult(marked.Count == 0);
     });
 
-    private static IEnumerable<int> Processes() =>
+    private static IEnumerable<int> ListProcessIds() =>
         Directory.EnumerateDirectories("/proc").Select(path => int.TryParse(Path.GetFileName(path), out var id) ? id : 0).Where(id => id > 0);
 
-    private static int ParentOf(int id) => Read(id, "stat").Split(") ")[^1].Split(' ') is [_, var parent, ..] ? int.Parse(parent) : 0;
+    private static int GetParentId(int id) => ReadProcFile(id, "stat").Split(") ")[^1].Split(' ') is [_, var parent, ..] ? int.Parse(parent) : 0;
 
-    private static string Read(int id, string file)
+    private static string ReadProcFile(int id, string file)
     {
         try
         {

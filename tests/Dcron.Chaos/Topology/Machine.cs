@@ -10,24 +10,24 @@ internal interface INetwork : IAsyncDisposable
     IReadOnlySet<string> Faults { get; }
 
     /// <summary>Whether the machines have non-loopback addresses.</summary>
-    bool IsReal { get; }
+    bool UsesNamespaces { get; }
 
-    Task<Machine> AddAsync(string name);
+    Task<Machine> AddMachineAsync(string name);
 
     /// <summary>Wraps <paramref name="command"/> so that it runs on the machine, without an extra process.</summary>
-    IEnumerable<string> On(Machine machine, IEnumerable<string> command);
+    IEnumerable<string> WrapCommand(Machine machine, IEnumerable<string> command);
 
     /// <summary>Returns the IDs of the processes on the machine, or none if they cannot be determined.</summary>
-    Task<IReadOnlyList<int>> ProcessesAsync(Machine machine);
+    Task<IReadOnlyList<int>> GetProcessIdsAsync(Machine machine);
 
     /// <summary>Drops traffic from the first to the second machine of each pair, until the returned object is disposed.</summary>
     Task<IAsyncDisposable> CutAsync(IReadOnlyCollection<(Machine From, Machine To)> pairs);
 
     /// <summary>Drops a percentage of the packets sent to the machine, until the returned object is disposed.</summary>
-    Task<IAsyncDisposable> LoseAsync(Machine machine, int percent);
+    Task<IAsyncDisposable> DropPacketsAsync(Machine machine, int percent);
 
     /// <summary>Delays the machine's outgoing traffic, until the returned object is disposed.</summary>
-    Task<IAsyncDisposable> SlowAsync(Machine machine);
+    Task<IAsyncDisposable> DelayTrafficAsync(Machine machine);
 }
 
 /// <summary>Runs an action that reverts a change when disposed.</summary>

@@ -7,11 +7,11 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
 {
     private static readonly TimeSpan RestartAfter = TimeSpan.FromSeconds(1);
 
-    private readonly CancellationTokenSource end = new();
-    private readonly SemaphoreSlim released = new(1);
+    private readonly CancellationTokenSource shutdown = new();
+    private readonly SemaphoreSlim restartLock = new(1);
     private volatile Process? process;
     private Task running = Task.CompletedTask;
-    private string? intent;
+    private string? exitReason;
 
     public string Name => name;
 
@@ -27,13 +27,13 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
 
     /// <summary>Prevents a restart after the next exit, until the returned object is disposed.</summary>
     /// <param name="because">The cause of the exit, for the log.</param>
-    public async Task<IAsyncDisposable> HoldAsync(string because)
+    public async Task<IAsyncDisposable> BlockRestartAsync(string because)
     {
-        await released.WaitAsync();
-        intent = because;
+        await restartLock.WaitAsync();
+        exitReason = because;
         return new Undo(() =>
         {
-            released.Release();
+            restartLock.Release();
             return Task.CompletedTask;
         });
     }
@@ -47,7 +47,7 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
     }
 
     /// <summary>Returns when the current process has exited.</summary>
-    public async Task EndAsync(CancellationToken stop)
+    public async Task WaitForExitAsync(CancellationToken stop)
     {
         if (process is { HasExited: false } live) await live.WaitForExitAsync(stop);
     }
@@ -55,32 +55,32 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
     /// <summary>Kills the process without restarting it.</summary>
     public async Task StopAsync()
     {
-        await end.CancelAsync();
+        await shutdown.CancelAsync();
         Send(Signal.Kill);
         await running;
     }
 
     private async Task RunAsync()
     {
-        while (!end.IsCancellationRequested)
+        while (!shutdown.IsCancellationRequested)
         {
             try
             {
-                await released.WaitAsync(end.Token);
+                await restartLock.WaitAsync(shutdown.Token);
                 // Cleared here, because the restart block may be released before the exit that it describes is logged.
-                intent = null;
-                released.Release();
+                exitReason = null;
+                restartLock.Release();
                 using var launched = Launch();
                 process = launched;
                 OnStart?.Invoke(TimeProvider.System.GetUtcNow());
-                if (end.IsCancellationRequested) launched.Kill();
+                if (shutdown.IsCancellationRequested) launched.Kill();
                 await launched.WaitForExitAsync();
                 process = null;
-                if (end.IsCancellationRequested) return;
-                var how = intent ?? $"ended by itself with {launched.ExitCode}";
-                events.Note($"{name}: {how}");
+                if (shutdown.IsCancellationRequested) return;
+                var how = exitReason ?? $"ended by itself with {launched.ExitCode}";
+                events.Write($"{name}: {how}");
                 OnEnd?.Invoke(TimeProvider.System.GetUtcNow(), how);
-                await Task.Delay(RestartAfter, TimeProvider.System, end.Token);
+                await Task.Delay(RestartAfter, TimeProvider.System, shutdown.Token);
             }
             catch (OperationCanceledException)
             {
@@ -95,7 +95,7 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
         var start = new ProcessStartInfo("/bin/sh", ["-c", "log=$1; shift; exec \"$@\" >>\"$log\" 2>&1 </dev/null", "sh", log, .. command]) { UseShellExecute = false };
         foreach (var (key, value) in environment) start.Environment[key] = value;
         var launched = Process.Start(start)!;
-        events.Note($"{name}: started as {launched.Id}");
+        events.Write($"{name}: started as {launched.Id}");
         return launched;
     }
 }

@@ -14,9 +14,9 @@ internal sealed class PostgresStore : IStore
         (this.network, this.machine, this.folder, this.binaries) = (network, machine, folder, binaries);
         string[] command =
         [
-            .. AsAccount(), Path.Combine(binaries, "postgres"), "-D", Data, "-h", machine.Address, "-k", "", "-c", "max_connections=200", "-c", "synchronous_commit=on",
+            .. GetRunAsPostgresPrefix(), Path.Combine(binaries, "postgres"), "-D", DataDirectory, "-h", machine.Address, "-k", "", "-c", "max_connections=200", "-c", "synchronous_commit=on",
         ];
-        server = new ManagedProcess(machine.Name, [.. network.On(machine, command)], new Dictionary<string, string>(), Path.Combine(logs, "postgres.log"), events);
+        server = new ManagedProcess(machine.Name, [.. network.WrapCommand(machine, command)], new Dictionary<string, string>(), Path.Combine(logs, "postgres.log"), events);
     }
 
     public IReadOnlyList<Machine> Machines => [machine];
@@ -24,26 +24,26 @@ internal sealed class PostgresStore : IStore
     public (string File, IReadOnlyList<string> Settings) Configuration =>
         ("postgresql.conf", [$"dcron.postgresql.connection-string=\"Host={machine.Address};Port=5432;Username=dcron;Database=postgres;Timeout=5\""]);
 
-    private string Data => Path.Combine(folder, "data");
+    private string DataDirectory => Path.Combine(folder, "data");
 
     public static async Task<PostgresStore> CreateAsync(INetwork network, string folder, string logs, EventLog events) =>
-        new(network, await network.AddAsync("pg"), folder, FindBinaries(), logs, events);
+        new(network, await network.AddMachineAsync("pg"), folder, FindBinaries(), logs, events);
 
     public async Task StartAsync()
     {
         if (Environment.IsPrivilegedProcess) await Tool.RunAsync("chown", ["-R", "postgres", folder]);
-        string[] init = [.. AsAccount(), Path.Combine(binaries, "initdb"), "-D", Data, "-U", "dcron", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"];
+        string[] init = [.. GetRunAsPostgresPrefix(), Path.Combine(binaries, "initdb"), "-D", DataDirectory, "-U", "dcron", "-A", "trust", "-E", "UTF8", "--locale=C", "--no-sync"];
         await Tool.RunAsync(init[0], init[1..]);
-        await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), "host all all all trust\n");
+        await File.AppendAllTextAsync(Path.Combine(DataDirectory, "pg_hba.conf"), "host all all all trust\n");
         server.Start();
         await Wait.UntilAsync("PostgreSQL serves", TimeSpan.FromMinutes(3), async () =>
-            (await Tool.TryAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0);
+            (await Tool.TryRunAsync(Path.Combine(binaries, "pg_isready"), ["-h", machine.Address])).Code == 0);
     }
 
     // Kills the backend processes too, because they would linger and prevent a new server from starting.
     public async Task<IAsyncDisposable> KillAsync(Machine member)
     {
-        var held = await server.HoldAsync("killed");
+        var held = await server.BlockRestartAsync("killed");
         await SignalAllAsync(Signal.Kill);
         return held;
     }
@@ -63,11 +63,11 @@ internal sealed class PostgresStore : IStore
     private async Task SignalAllAsync(Signal signal)
     {
         if (server.Id is not { } id) return;
-        var (_, children) = await Tool.TryAsync("cat", [$"/proc/{id}/task/{id}/children"]);
+        var (_, children) = await Tool.TryRunAsync("cat", [$"/proc/{id}/task/{id}/children"]);
         foreach (var process in (children ?? "").Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(c => int.TryParse(c, out var child) ? child : 0).Where(c => c > 0).Append(id).Reverse())
             Tool.Signal(process, signal);
-        if (!network.IsReal) return;
-        foreach (var process in await network.ProcessesAsync(machine)) Tool.Signal(process, signal);
+        if (!network.UsesNamespaces) return;
+        foreach (var process in await network.GetProcessIdsAsync(machine)) Tool.Signal(process, signal);
     }
 
     private static string FindBinaries()
@@ -78,5 +78,5 @@ internal sealed class PostgresStore : IStore
     }
 
     // postgres refuses to run as root.
-    private static string[] AsAccount() => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] : [];
+    private static string[] GetRunAsPostgresPrefix() => Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=postgres", "--regid=postgres", "--clear-groups"] : [];
 }

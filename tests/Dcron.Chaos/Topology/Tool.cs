@@ -6,20 +6,20 @@ namespace Dcron.Chaos.Topology;
 /// <summary>Runs short-lived system programs and sends signals.</summary>
 internal static partial class Tool
 {
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan ExitTimeout = TimeSpan.FromSeconds(60);
 
     /// <summary>Runs a program to completion and returns its exit code and output. The output is null if the program is not installed.</summary>
-    public static async Task<(int Code, string? Said)> TryAsync(string program, IEnumerable<string> arguments, string input = "")
+    public static async Task<(int Code, string? Said)> TryRunAsync(string program, IEnumerable<string> arguments, string input = "")
     {
         var start = new ProcessStartInfo(program, arguments) { RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
         try
         {
             using var process = Process.Start(start)!;
-            var said = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            var output = Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
             await process.StandardInput.WriteAsync(input);
             process.StandardInput.Close();
-            await process.WaitForExitAsync().WaitAsync(Patience, TimeProvider.System);
-            return (process.ExitCode, string.Join(' ', await said).Trim());
+            await process.WaitForExitAsync().WaitAsync(ExitTimeout, TimeProvider.System);
+            return (process.ExitCode, string.Join(' ', await output).Trim());
         }
         catch (System.ComponentModel.Win32Exception)
         {
@@ -31,8 +31,8 @@ internal static partial class Tool
     public static async Task<string> RunAsync(string program, IEnumerable<string> arguments, string input = "")
     {
         var all = arguments.ToList();
-        var (code, said) = await TryAsync(program, all, input);
-        return code == 0 ? said ?? "" : throw new ChaosException($"'{program} {string.Join(' ', all)}' ended with {code}: {said ?? "it is not installed (./build.sh deps)"}");
+        var (code, output) = await TryRunAsync(program, all, input);
+        return code == 0 ? output ?? "" : throw new ChaosException($"'{program} {string.Join(' ', all)}' ended with {code}: {output ?? "it is not installed (./build.sh deps)"}");
     }
 
     /// <summary>Runs a command line whose arguments are separated by single spaces.</summary>

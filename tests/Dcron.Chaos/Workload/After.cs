@@ -10,7 +10,7 @@ internal sealed record After(string First, string? Second = null, string On = "s
 
     public object Document => new { jobs = Parents, on = On, join = All ? "all" : "any" };
 
-    public bool Wants(string outcome) => On switch
+    public bool IsTriggeredBy(string outcome) => On switch
     {
         "success" => outcome == "Succeeded",
         "failure" => outcome is "Failed" or "TimedOut" or "Lost",
@@ -19,5 +19,5 @@ internal sealed record After(string First, string? Second = null, string On = "s
 
     /// <summary>Whether the upstream outcomes trigger the job. A null outcome means that an upstream job has none yet.</summary>
     public bool IsReady(IReadOnlyCollection<string?> outcomes) =>
-        outcomes.Count(o => o is not null && Wants(o)) >= (All ? Parents.Count : 1);
+        outcomes.Count(o => o is not null && IsTriggeredBy(o)) >= (All ? Parents.Count : 1);
 }

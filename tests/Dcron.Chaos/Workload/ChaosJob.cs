@@ -3,7 +3,7 @@ using System.Globalization;
 namespace Dcron.Chaos.Workload;
 
 /// <summary>The exit behavior of a job's command.</summary>
-internal enum Ending
+internal enum ExitBehavior
 {
     Succeeds,
     Fails,
@@ -24,12 +24,12 @@ internal sealed record ChaosJob
     public required string Name { get; init; }
 
     /// <summary>Null for a manual or dependent job.</summary>
-    public Beat? Beat { get; init; }
+    public PeriodicSchedule? Schedule { get; init; }
 
     public After? After { get; init; }
 
     /// <summary>An upstream job is never deleted and keeps its schedule, so that the upstream jobs of a join share their due times.</summary>
-    public bool HasFollowers { get; init; }
+    public bool HasDependents { get; init; }
 
     public string Team { get; init; } = "";
 
@@ -41,7 +41,7 @@ internal sealed record ChaosJob
     /// <summary>The only node that it may run on.</summary>
     public string? Host { get; init; }
 
-    public string Place { get; init; } = "random";
+    public string Placement { get; init; } = "random";
 
     /// <summary>How long the job waits for a node, or null for Dcron's default.</summary>
     public TimeSpan? WaitForNode { get; init; }
@@ -50,7 +50,7 @@ internal sealed record ChaosJob
     public string Overlap { get; init; } = "allow";
 
     /// <summary>True for at-least-once execution, which reruns a lost attempt. False for at-most-once.</summary>
-    public bool Reruns { get; init; }
+    public bool RerunsWhenLost { get; init; }
 
     public string Misfire { get; init; } = "latest";
 
@@ -70,9 +70,9 @@ internal sealed record ChaosJob
 
     public int Priority { get; init; }
 
-    public TimeSpan Work { get; init; }
+    public TimeSpan WorkDuration { get; init; }
 
-    public Ending Ending { get; init; }
+    public ExitBehavior ExitBehavior { get; init; }
 
     /// <summary>Incremented by each edit that changes launches. The command writes it to the ledger.</summary>
     public int Edition { get; init; } = 1;
@@ -83,46 +83,46 @@ internal sealed record ChaosJob
 
     /// <summary>Builds the job document for the API.</summary>
     /// <param name="ledger">The ledger directory, which has one file per node.</param>
-    public object Document(string ledger) => new
+    public object ToDocument(string ledger) => new
     {
         description = Description,
-        labels = Labels(),
-        schedule = After is null ? Beat?.Schedule ?? "@manually" : null,
+        labels = BuildLabels(),
+        schedule = After is null ? Schedule?.CronExpression ?? "@manually" : null,
         after = After?.Document,
         work = new
         {
             kind = "shell",
-            command = Script(),
+            command = BuildScript(),
             environment = new Dictionary<string, string> { ["CHAOS_LEDGER"] = ledger, ["CHAOS_EDITION"] = Edition.ToString(CultureInfo.InvariantCulture) },
         },
-        target = new { tags = Tags(), nodes = Nodes is { } count ? (object)count : "all", place = Place, wait = WaitForNode is { } wait ? Seconds(wait) : null },
+        target = new { tags = BuildTags(), nodes = Nodes is { } count ? (object)count : "all", place = Placement, wait = WaitForNode is { } wait ? FormatSeconds(wait) : null },
         overlap = Overlap,
         misfire = new { policy = Misfire, window = "10m" },
         retry = new { attempts = Attempts, delay = "1s", backoff = 2, otherNode = RetriesElsewhere, jitter = RetriesElsewhere ? 0.5 : 0 },
-        timeout = Timeout is { } limit ? Seconds(limit) : null,
+        timeout = Timeout is { } limit ? FormatSeconds(limit) : null,
         killGrace = "2s",
-        onLost = Reruns ? "rerun" : "mark",
+        onLost = RerunsWhenLost ? "rerun" : "mark",
         calendars = Exclusion is { Blackout: false } named ? new[] { named.Calendar } : null,
-        jitter = Jitter > TimeSpan.Zero ? Seconds(Jitter) : null,
+        jitter = Jitter > TimeSpan.Zero ? FormatSeconds(Jitter) : null,
         priority = Priority,
         history = new { keep = 1_000_000, maxAge = "none" },
     };
 
     /// <summary>The expected exit code of a command that runs to completion.</summary>
-    public int ExitCodeOf(LedgerLine start) => Ending switch
+    public int GetExpectedExitCode(LedgerLine start) => ExitBehavior switch
     {
-        Ending.Fails => 3,
-        Ending.FailsFirst when start.Attempt == 1 => 3,
-        Ending.FailsOften when start.Process / 8 % 2 == 1 => 3,
+        ExitBehavior.Fails => 3,
+        ExitBehavior.FailsFirst when start.Attempt == 1 => 3,
+        ExitBehavior.FailsOften when start.ProcessId / 8 % 2 == 1 => 3,
         _ => 0,
     };
 
     /// <summary>The two lines that a command prints, just before it writes its start and its end to the ledger.</summary>
-    public static (string First, string Last) OutputOf(LedgerLine start) => ($"start {start.Execution} {start.Process}\n", $"end {start.Process}\n");
+    public static (string First, string Last) GetExpectedOutput(LedgerLine start) => ($"start {start.Execution} {start.ProcessId}\n", $"end {start.ProcessId}\n");
 
-    private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0}s";
+    private static string FormatSeconds(TimeSpan time) => $"{time.TotalSeconds:0}s";
 
-    private Dictionary<string, string> Labels()
+    private Dictionary<string, string> BuildLabels()
     {
         var labels = new Dictionary<string, string> { [TeamLabel] = Team };
         if (Pool is not null) labels[Pool.Label] = Pool.Name;
@@ -130,7 +130,7 @@ internal sealed record ChaosJob
         return labels;
     }
 
-    private Dictionary<string, string> Tags()
+    private Dictionary<string, string> BuildTags()
     {
         var tags = new Dictionary<string, string>();
         if (Zone is not null) tags["zone"] = Zone;
@@ -139,7 +139,7 @@ internal sealed record ChaosJob
     }
 
     // The script runs dozens of times per second, so it starts no process except sleep. Field 22 of stat is the process creation time in centiseconds since boot, which is unaffected by any delay in writing the line.
-    private string Script()
+    private string BuildScript()
     {
         const string Line = "echo \"$DCRON_EXECUTION_ID $DCRON_NODE $DCRON_ATTEMPT $CHAOS_EDITION $$ {0} $born $now\" >>\"$CHAOS_LEDGER/$DCRON_NODE\"";
         string[] lines =
@@ -150,15 +150,15 @@ internal sealed record ChaosJob
             "echo start $DCRON_EXECUTION_ID $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "start"),
-            Work > TimeSpan.Zero ? string.Create(CultureInfo.InvariantCulture, $"sleep {Work.TotalSeconds}") : ":",
+            WorkDuration > TimeSpan.Zero ? string.Create(CultureInfo.InvariantCulture, $"sleep {WorkDuration.TotalSeconds}") : ":",
             "echo end $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "end"),
-            Ending switch
+            ExitBehavior switch
             {
-                Ending.Fails => "exit 3",
-                Ending.FailsFirst => "[ \"$DCRON_ATTEMPT\" -gt 1 ] || exit 3",
-                Ending.FailsOften => "[ $(($$ / 8 % 2)) -eq 0 ] || exit 3",
+                ExitBehavior.Fails => "exit 3",
+                ExitBehavior.FailsFirst => "[ \"$DCRON_ATTEMPT\" -gt 1 ] || exit 3",
+                ExitBehavior.FailsOften => "[ $(($$ / 8 % 2)) -eq 0 ] || exit 3",
                 _ => "exit 0",
             },
         ];

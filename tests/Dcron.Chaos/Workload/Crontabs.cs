@@ -5,13 +5,13 @@ internal sealed class Crontabs(string folder)
 {
     public static readonly string[] Nodes = ["e1", "e2"];
 
-    private string Log => Path.Combine(folder, "runs");
+    private string RunLogPath => Path.Combine(folder, "runs");
 
-    public string FileOf(string node) => Path.Combine(folder, node, "app");
+    public string GetCrontabPath(string node) => Path.Combine(folder, node, "app");
 
     public void Deploy(string node, int version)
     {
-        var command = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE $FILE v{version} >>'{Log}'";
+        var command = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE $FILE v{version} >>'{RunLogPath}'";
         var next = Path.Combine(Directory.CreateDirectory(Path.Combine(folder, node)).FullName, "next");
         File.WriteAllText(next, $"""
             FILE={node}
@@ -23,7 +23,7 @@ internal sealed class Crontabs(string folder)
 
             """);
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        File.Move(next, FileOf(node), overwrite: true);
+        File.Move(next, GetCrontabPath(node), overwrite: true);
     }
 
     public async Task RedeployAsync(int seed, CancellationToken stop)
@@ -32,8 +32,8 @@ internal sealed class Crontabs(string folder)
             Deploy(Nodes[random.Next(Nodes.Length)], random.Next(2));
     }
 
-    public IReadOnlyList<LineRun> ReadRuns() => !File.Exists(Log) ? [] :
-        [.. File.ReadLines(Log).Select(line => line.Split(' ')).Where(words => words.Length == 4).Select(words => new LineRun(words[0], words[1], words[2]))];
+    public IReadOnlyList<LineRun> ReadRuns() => !File.Exists(RunLogPath) ? [] :
+        [.. File.ReadLines(RunLogPath).Select(line => line.Split(' ')).Where(words => words.Length == 4).Select(words => new LineRun(words[0], words[1], words[2]))];
 }
 
 /// <summary>One start of a crontab line.</summary>

@@ -17,7 +17,7 @@ internal sealed record Exclusion(string Calendar, string Start, int Period, int 
     public bool Covers(DateTimeOffset due) => (due.ToUnixTimeSeconds() - Offset) % Period < Length;
 
     /// <summary>Builds the calendar document for the API.</summary>
-    public object Document() => new
+    public object ToDocument() => new
     {
         windows = new[] { new { start = Start, duration = $"{Length}s" } },
         blackout = Blackout,

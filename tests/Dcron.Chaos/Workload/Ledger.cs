@@ -5,34 +5,34 @@ namespace Dcron.Chaos.Workload;
 /// <summary>A directory with one file per node, to which job commands append their starts and ends.</summary>
 internal sealed class Ledger
 {
-    private readonly Dictionary<string, long> counted = [];
+    private readonly Dictionary<string, long> readOffsets = [];
     private long starts;
 
     public Ledger(string folder)
     {
-        Folder = Directory.CreateDirectory(folder).FullName;
-        Boot = MeasureBoot();
+        DirectoryPath = Directory.CreateDirectory(folder).FullName;
+        BootTime = MeasureBoot();
     }
 
-    public string Folder { get; }
+    public string DirectoryPath { get; }
 
     /// <summary>The wall-clock time at which the machine's uptime was zero.</summary>
-    public DateTimeOffset Boot { get; }
+    public DateTimeOffset BootTime { get; }
 
     public IReadOnlyList<LedgerLine> Read() =>
-        [.. Directory.EnumerateFiles(Folder).SelectMany(File.ReadLines).Select(l => LedgerLine.Parse(l, Boot)).OrderBy(l => l.Born)];
+        [.. Directory.EnumerateFiles(DirectoryPath).SelectMany(File.ReadLines).Select(l => LedgerLine.Parse(l, BootTime)).OrderBy(l => l.ProcessCreatedAt)];
 
     /// <summary>Returns the total number of starts so far, reading only new lines.</summary>
     public long CountStarts()
     {
-        foreach (var path in Directory.EnumerateFiles(Folder))
+        foreach (var path in Directory.EnumerateFiles(DirectoryPath))
         {
             using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
-            file.Position = counted.GetValueOrDefault(path);
+            file.Position = readOffsets.GetValueOrDefault(path);
             using var reader = new StreamReader(file, leaveOpen: true);
             while (reader.ReadLine() is { } line)
                 if (line.Contains(" start ", StringComparison.Ordinal)) starts++;
-            counted[path] = file.Position;
+            readOffsets[path] = file.Position;
         }
 
         return starts;

@@ -31,7 +31,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
     public ConcurrentBag<(Slip Slip, Metadata Headers)> Calls { get; } = [];
 
     /// <summary>The <c>FullName</c> of each <c>Hang</c> request that the client cancelled.</summary>
-    public ConcurrentBag<string> Abandoned { get; } = [];
+    public ConcurrentBag<string> CancelledCalls { get; } = [];
 
     public async ValueTask InitializeAsync()
     {
@@ -46,7 +46,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
             kestrel.Listen(IPAddress.Loopback, 0);
         });
         builder.Services.AddSingleton<ReflectionServiceImpl, IncompleteReflection>().AddSingleton(new ReflectionV1ServiceImpl(Payroll.Descriptor))
-            .AddSingleton<IHostLifetime, NoSignals>().AddSingleton(this).AddGrpc();
+            .AddSingleton<IHostLifetime, NoSignalsLifetime>().AddSingleton(this).AddGrpc();
         app = builder.Build();
         app.Use((http, next) =>
         {
@@ -78,7 +78,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
     {
         var never = new TaskCompletionSource().Task.WaitAsync(context.CancellationToken);
         await Task.WhenAll(responseStream.WriteAsync(request), never).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        Abandoned.Add(request.FullName);
+        CancelledCalls.Add(request.FullName);
     }
 
     public async ValueTask DisposeAsync()
@@ -88,7 +88,7 @@ public sealed class GrpcServer : Payroll.PayrollBase, IAsyncLifetime
     }
 
     // The default host lifetime would swallow a SIGTERM sent to the test process.
-    private sealed class NoSignals : IHostLifetime
+    private sealed class NoSignalsLifetime : IHostLifetime
     {
         public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 

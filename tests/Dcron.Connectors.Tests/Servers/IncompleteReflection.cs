@@ -12,9 +12,9 @@ internal sealed class IncompleteReflection() : ReflectionServiceImpl(Payroll.Des
     public override Task ServerReflectionInfo(
         IAsyncStreamReader<ServerReflectionRequest> requestStream, IServerStreamWriter<ServerReflectionResponse> responseStream, ServerCallContext context) =>
         base.ServerReflectionInfo(
-            requestStream, context.RequestHeaders.GetValue("missing-import") is { } file ? new Without(file, responseStream) : responseStream, context);
+            requestStream, context.RequestHeaders.GetValue("missing-import") is { } file ? new FileOmittingWriter(file, responseStream) : responseStream, context);
 
-    private sealed class Without(string missing, IServerStreamWriter<ServerReflectionResponse> inner) : IServerStreamWriter<ServerReflectionResponse>
+    private sealed class FileOmittingWriter(string missing, IServerStreamWriter<ServerReflectionResponse> inner) : IServerStreamWriter<ServerReflectionResponse>
     {
         public WriteOptions? WriteOptions { get; set; }
 

@@ -11,15 +11,15 @@ namespace Dcron.Connectors.Tests.Servers;
 /// <summary>librdkafka's mock cluster. It listens on loopback without TLS or SASL, and creates topics with four partitions.</summary>
 public sealed class KafkaCluster : IDisposable
 {
-    private readonly IAdminClient owner = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
+    private readonly IAdminClient adminClient = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
 
-    public KafkaCluster() => Brokers = string.Join(',', owner.GetMetadata(Patience).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
+    public KafkaCluster() => Brokers = string.Join(',', adminClient.GetMetadata(Patience).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
 
     public string Brokers { get; }
 
     public string Url => string.Join(',', Brokers.Split(',').Select(broker => $"kafka://{broker}"));
 
-    public ConsumeResult<string?, string> First(string topic)
+    public ConsumeResult<string?, string> ConsumeFirst(string topic)
     {
         var config = new ConsumerConfig { BootstrapServers = Brokers, GroupId = topic, EnableAutoCommit = false };
         using var consumer = new ConsumerBuilder<string?, string>(config).SetLogHandler((_, _) => { }).Build();
@@ -28,23 +28,23 @@ public sealed class KafkaCluster : IDisposable
     }
 
     /// <summary>Makes the topic fail authorization. Calls librdkafka directly, because the .NET client does not expose the mock's controls.</summary>
-    public void Forbid(string topic)
+    public void ForbidTopic(string topic)
     {
-        var client = (SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(owner.Handle)!;
-        var cluster = Export<ClusterOf>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
-        Export<SetError>("rd_kafka_mock_topic_set_error")(cluster, topic, ErrorCode.TopicAuthorizationFailed);
+        var client = (SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(adminClient.Handle)!;
+        var cluster = GetNativeFunction<GetMockCluster>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
+        GetNativeFunction<SetError>("rd_kafka_mock_topic_set_error")(cluster, topic, ErrorCode.TopicAuthorizationFailed);
     }
 
-    public void Dispose() => owner.Dispose();
+    public void Dispose() => adminClient.Dispose();
 
     // librdkafka ships in several builds, so use the one that the client has loaded.
-    private static T Export<T>(string name)
+    private static T GetNativeFunction<T>(string name)
     {
         var library = Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(one => one.ModuleName.Contains("librdkafka", StringComparison.Ordinal));
         return Marshal.GetDelegateForFunctionPointer<T>(NativeLibrary.GetExport(NativeLibrary.Load(library.FileName), name));
     }
 
-    private delegate nint ClusterOf(nint client);
+    private delegate nint GetMockCluster(nint client);
 
     private delegate void SetError(nint cluster, string topic, ErrorCode error);
 }

@@ -8,14 +8,14 @@ namespace Dcron.Connectors.Tests.Servers;
 /// <summary>Debian's nats-server with JetStream. User <c>clerk</c> may not publish to <c>forbidden</c>, and user <c>writer</c> may not subscribe.</summary>
 public sealed class NatsServer : IAsyncLifetime
 {
-    public const string Program = "/usr/sbin/nats-server", Listens = @"(?<=client connections on )\S+";
+    public const string Program = "/usr/sbin/nats-server", ListenAddressPattern = @"(?<=client connections on )\S+";
 
     private readonly ServerFolder folder = new();
-    private NatsConnection? reader;
+    private NatsConnection? connection;
 
     public string Address { get; private set; } = "";
 
-    public NatsConnection Client => reader!;
+    public NatsConnection Client => connection!;
 
     public async ValueTask InitializeAsync()
     {
@@ -28,8 +28,8 @@ public sealed class NatsServer : IAsyncLifetime
               { user: writer, password: "{{Attempt.Password}}", permissions: { subscribe: { deny: ">" } } }
             ] }
             """)]);
-        Address = await folder.SaysAsync(Listens);
-        reader = new NatsConnection(new NatsOpts
+        Address = await folder.WaitForLogAsync(ListenAddressPattern);
+        connection = new NatsConnection(new NatsOpts
         {
             Url = Address,
             AuthOpts = new NatsAuthOpts { Username = "clerk", Password = Attempt.Password },
@@ -40,17 +40,17 @@ public sealed class NatsServer : IAsyncLifetime
     }
 
     /// <summary>Subscribes to the subject, runs <paramref name="publish"/> and returns the first message.</summary>
-    public async Task<NatsMsg<byte[]>> HearAsync(string subject, Func<Task> publish)
+    public async Task<NatsMsg<byte[]>> ReceiveAsync(string subject, Func<Task> publish)
     {
-        await using var subscription = await reader!.SubscribeCoreAsync<byte[]>(subject);
-        await reader.PingAsync();
+        await using var subscription = await connection!.SubscribeCoreAsync<byte[]>(subject);
+        await connection.PingAsync();
         await publish();
         return await subscription.Msgs.ReadAsync().AsTask().WaitAsync(Patience, TimeProvider.System);
     }
 
     public async ValueTask DisposeAsync()
     {
-        if (reader is not null) await reader.DisposeAsync();
+        if (connection is not null) await connection.DisposeAsync();
         folder.Dispose();
     }
 }

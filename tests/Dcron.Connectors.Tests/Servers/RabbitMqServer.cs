@@ -22,7 +22,7 @@ public sealed class RabbitMqServer : IAsyncLifetime
     {
         var epmd = FreePorts.Next().ToString();
         folder.Start("epmd", ["-d", "-address", "127.0.0.1", "-port", epmd]);
-        await folder.SaysAsync("epmd running");
+        await folder.WaitForLogAsync("epmd running");
         // The Erlang term format saves RabbitMQ from translating rabbitmq.conf at startup.
         var config = folder.Write("rabbitmq.config", $$"""
             [{rabbit, [
@@ -40,8 +40,8 @@ public sealed class RabbitMqServer : IAsyncLifetime
             ("RABBITMQ_CONFIG_FILE", config), ("RABBITMQ_CONF_ENV_FILE", Path.Combine(folder.Root, "none")),
             ("RABBITMQ_ENABLED_PLUGINS_FILE", folder.Write("plugins", "[].")),
             ("RABBITMQ_MNESIA_BASE", folder.Root), ("RABBITMQ_LOG_BASE", folder.Root), ("RABBITMQ_LOGS", "-"));
-        await folder.SaysAsync("Server startup complete");
-        await folder.SaysAsync("started TLS");
+        await folder.WaitForLogAsync("Server startup complete");
+        await folder.WaitForLogAsync("started TLS");
         var factory = new ConnectionFactory { Uri = new Uri($"amqp://{Address}"), UserName = "clerk", Password = Attempt.Password };
         factory.HandshakeContinuationTimeout = factory.ContinuationTimeout = Patience;
         factory.AutomaticRecoveryEnabled = false;

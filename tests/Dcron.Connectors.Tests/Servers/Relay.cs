@@ -7,47 +7,47 @@ namespace Dcron.Connectors.Tests.Servers;
 /// <summary>A TCP proxy for one client. It stops forwarding the client's data once that data contains a trigger text.</summary>
 internal sealed class Relay : IAsyncDisposable
 {
-    private readonly Socket listener = Ports.Closed();
-    private readonly CancellationTokenSource cut = new();
+    private readonly Socket listener = Ports.Reserve();
+    private readonly CancellationTokenSource disconnect = new();
     private readonly Task relaying;
-    private volatile bool holds;
+    private volatile bool isBlocking;
 
     /// <param name="answer">Sent to the client for each chunk of data that is dropped.</param>
-    public Relay(string server, string text, string answer = "")
+    public Relay(string server, string trigger, string answer = "")
     {
         listener.Listen();
-        relaying = RelayAsync(IPEndPoint.Parse(server), text, answer);
+        relaying = RelayAsync(IPEndPoint.Parse(server), trigger, answer);
     }
 
     public EndPoint Address => listener.LocalEndPoint!;
 
-    public bool Holds => holds;
+    public bool IsBlocking => isBlocking;
 
-    public bool IsOver => relaying.IsCompleted;
+    public bool IsClosed => relaying.IsCompleted;
 
-    public Task CutAsync() => cut.CancelAsync();
+    public Task DisconnectAsync() => disconnect.CancelAsync();
 
     public async ValueTask DisposeAsync()
     {
-        await CutAsync();
+        await DisconnectAsync();
         await relaying.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         listener.Dispose();
-        cut.Dispose();
+        disconnect.Dispose();
     }
 
-    private async Task RelayAsync(IPEndPoint address, string text, string answer)
+    private async Task RelayAsync(IPEndPoint address, string trigger, string answer)
     {
-        await using var client = new NetworkStream(await listener.AcceptAsync(cut.Token), ownsSocket: true);
+        await using var client = new NetworkStream(await listener.AcceptAsync(disconnect.Token), ownsSocket: true);
         using var server = new TcpClient();
-        await server.ConnectAsync(address, cut.Token);
-        _ = server.GetStream().CopyToAsync(client, cut.Token);
+        await server.ConnectAsync(address, disconnect.Token);
+        _ = server.GetStream().CopyToAsync(client, disconnect.Token);
         var (buffer, sent) = (new byte[8192], "");
-        while (await client.ReadAsync(buffer, cut.Token) is > 0 and var count)
+        while (await client.ReadAsync(buffer, disconnect.Token) is > 0 and var count)
         {
             sent += Encoding.Latin1.GetString(buffer, 0, count);
-            holds = sent.Contains(text, StringComparison.Ordinal);
-            if (holds) await client.WriteAsync(Encoding.UTF8.GetBytes(answer), cut.Token);
-            else await server.GetStream().WriteAsync(buffer.AsMemory(0, count), cut.Token);
+            isBlocking = sent.Contains(trigger, StringComparison.Ordinal);
+            if (isBlocking) await client.WriteAsync(Encoding.UTF8.GetBytes(answer), disconnect.Token);
+            else await server.GetStream().WriteAsync(buffer.AsMemory(0, count), disconnect.Token);
         }
     }
 }

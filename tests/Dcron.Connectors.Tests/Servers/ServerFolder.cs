@@ -51,7 +51,7 @@ internal sealed class ServerFolder : IDisposable
     }
 
     /// <summary>Waits until the log matches the pattern, and returns the match.</summary>
-    public async Task<string> SaysAsync(string pattern)
+    public async Task<string> WaitForLogAsync(string pattern)
     {
         var wanted = new Regex(pattern, RegexOptions.None, Patience);
         await Attempt.UntilAsync(() => wanted.IsMatch(Log) || processes[^1].HasExited, () => Log);

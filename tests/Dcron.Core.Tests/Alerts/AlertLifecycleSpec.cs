@@ -67,7 +67,7 @@ public sealed class AlertLifecycleSpec
         var recovery = Assert.Single(story.Play(".").Messages[1].Alerts);
 
         Assert.Equal("marked as succeeded by ada: loaded manually", recovery.Cause);
-        Assert.Equal(2, AlertWords.ByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count);
+        Assert.Equal(2, AlertWords.GroupByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count);
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class AlertLifecycleSpec
     {
         var story = new AlertStory().Edit(job => job with { Alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromMinutes(9) } }).Play("FS");
 
-        var shown = Assert.Single(AlertsShown.Of(story.State, story.Policy, new ShowAlerts([], "", "", 1), story.Now).Open);
+        var shown = Assert.Single(AlertsShown.FromState(story.State, story.Policy, new ShowAlerts([], "", "", 1), story.Now).Open);
 
         Assert.Equal($"exit code 1; this ended at {Instants.Text(story.Now)}, and alerts.keepFiringFor delays the recovery", shown.Cause);
     }
@@ -177,7 +177,7 @@ public sealed class AlertLifecycleSpec
     {
         var durations = new Durations(null, TimeSpan.FromSeconds(longest), samples);
 
-        Assert.Equal(isTooLong, DurationRecord.WhyExceeded(Story.Definition(schedule), durations, TimeSpan.FromSeconds(length), Story.Noon) is not null);
+        Assert.Equal(isTooLong, DefaultDurationLimit.WhyExceeded(Story.Definition(schedule), durations, TimeSpan.FromSeconds(length), Story.Noon) is not null);
     }
 
     [Fact]

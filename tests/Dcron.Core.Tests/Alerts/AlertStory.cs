@@ -10,7 +10,7 @@ namespace Dcron.Core.Tests.Alerts;
 /// <summary>Simulates alerting for one job, minute by minute, and records the messages that its channels receive.</summary>
 internal sealed class AlertStory(params AlertChannel[] channels)
 {
-    private static readonly HashSet<string> NoneUnderWay = [];
+    private static readonly HashSet<string> NoneInFlight = [];
 
     private int failures;
 
@@ -43,10 +43,10 @@ internal sealed class AlertStory(params AlertChannel[] channels)
         foreach (var letter in minutes)
         {
             Now = Now.AddMinutes(1);
-            if (letter != '.') End(letter switch { 'F' => Outcome.Failed, 'S' => Outcome.Succeeded, _ => Outcome.Cancelled });
+            if (letter != '.') FinishRun(letter switch { 'F' => Outcome.Failed, 'S' => Outcome.Succeeded, _ => Outcome.Cancelled });
             Store(Routing.Route(State, Evaluate(), Policy, Now));
             Assert.True(Evaluate().IsEmpty, "A new scheduler would notify again.");
-            Store(Reminders.Due(State, Policy, Now));
+            Store(Reminders.EnqueueDue(State, Policy, Now));
             while (SendNext())
             {
             }
@@ -58,38 +58,38 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     public AlertEntry Evaluate()
     {
         var watch = State.Watches.GetValueOrDefault("j");
-        if (Job is not null) return JobIncidents.Judge(Job, watch, Story.Noon, Now);
+        if (Job is not null) return JobIncidents.Evaluate(Job, watch, Story.Noon, Now);
 
-        return watch is null ? new AlertEntry() : JobIncidents.Deleted(watch, Now);
+        return watch is null ? new AlertEntry() : JobIncidents.CloseForDeletedJob(watch, Now);
     }
 
     /// <summary>Applies the entry, then simulates a failover by rebuilding the state from a snapshot.</summary>
     public void Store(AlertEntry entry)
     {
         State.Apply(entry);
-        (var whole, State) = (State.Whole, new AlertState("test"));
+        (var whole, State) = (State.Snapshot, new AlertState("test"));
         State.Apply(whole);
     }
 
-    private void End(Outcome outcome)
+    private void FinishRun(Outcome outcome)
     {
-        failures = FailureStreak.After(failures, outcome);
+        failures = FailureStreak.Advance(failures, outcome);
         Job = Job! with
         {
-            Last = [new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now), .. Job.Last.Take(JobState.LastKept - 1)],
+            Last = [new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now), .. Job.Last.Take(JobState.MaxLastOutcomes - 1)],
             ReachesThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),
         };
     }
 
     private bool SendNext()
     {
-        Store(NotificationQueue.Revise(State, Policy, NoneUnderWay, Now));
-        var due = Dispatch.Due(State, Policy, NoneUnderWay, Now);
+        Store(NotificationQueue.Revise(State, Policy, NoneInFlight, Now));
+        var due = Dispatch.StartDueDeliveries(State, Policy, NoneInFlight, Now);
         Store(due);
         foreach (var delivery in due.Deliveries)
         {
-            Messages.Add(State.MessageOf(delivery));
-            Store(Dispatch.Settle(State, delivery, new Receipt(DeliveryState.Delivered, ""), Policy, Now));
+            Messages.Add(State.GetMessage(delivery));
+            Store(Dispatch.RecordResult(State, delivery, new Receipt(DeliveryState.Delivered, ""), Policy, Now));
         }
 
         return !due.IsEmpty;

@@ -9,5 +9,5 @@ public sealed class AlertWordsSpec
     [InlineData(1_787, "after 1s")]
     [InlineData(90_500, "after 1m30s")]
     public void A_recovery_does_not_mix_seconds_and_milliseconds(int milliseconds, string cause) =>
-        Assert.Equal(cause, AlertWords.After(TimeSpan.FromMilliseconds(milliseconds)));
+        Assert.Equal(cause, AlertWords.FormatRecoveryCause(TimeSpan.FromMilliseconds(milliseconds)));
 }

@@ -10,16 +10,16 @@ namespace Dcron.Core.Tests.Alerts;
 
 public sealed class DeliveriesSpec
 {
-    private static readonly AlertChannel Plain = new("c", "webhook", 60);
-    private static readonly ImmutableSortedDictionary<string, string> NoPairs = ImmutableSortedDictionary<string, string>.Empty;
+    private static readonly AlertChannel DefaultChannel = new("c", "webhook", 60);
+    private static readonly ImmutableSortedDictionary<string, string> EmptyMap = ImmutableSortedDictionary<string, string>.Empty;
 
     private readonly List<(int Second, AlertMessage Message)> sent = [];
-    private AlertState book = new("test");
-    private AlertChannel channel = Plain;
-    private DeliveryState answer = DeliveryState.Delivered;
+    private AlertState alertState = new("test");
+    private AlertChannel channel = DefaultChannel;
+    private DeliveryState receiptState = DeliveryState.Delivered;
     private TimeSpan? retryAfter;
-    private ImmutableArray<string> deferred = [];
-    private string? refused;
+    private ImmutableArray<string> deferredRecipients = [];
+    private string? refusedRecipient;
     private int second;
 
     private DateTimeOffset Now => Story.Noon.AddSeconds(second);
@@ -31,27 +31,27 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Routes_alerts_and_their_recoveries_by_job_label_owner_and_kind()
     {
-        var failed = Failed("payroll-eu") with { Labels = NoPairs.Add("team", "hr"), Owner = new Owner("HR", "a@example.org, b@example.org") };
+        var failed = Failed("payroll-eu") with { Labels = EmptyMap.Add("team", "hr"), Owner = new Owner("HR", "a@example.org, b@example.org") };
         (AlertChannel Channel, bool Job, bool Node)[] rows =
         [
-            (Plain, true, true), (Plain with { Jobs = ["x", "payroll-*"] }, true, false), (Plain with { Jobs = ["payroll"] }, false, false),
-            (Plain with { Labels = [new("team", "hr")] }, true, false), (Plain with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
-            (Plain with { ExceptLabels = [new("team", "hr")] }, false, true), (Plain with { Owners = ["B@example.org"] }, true, false),
-            (Plain with { Owners = ["Ops"] }, false, false), (Plain with { Kinds = [AlertKind.Lost] }, false, false),
-            (Plain with { Owners = ["hr"], Kinds = [AlertKind.Failed, AlertKind.NodeGone] }, true, true),
+            (DefaultChannel, true, true), (DefaultChannel with { Jobs = ["x", "payroll-*"] }, true, false), (DefaultChannel with { Jobs = ["payroll"] }, false, false),
+            (DefaultChannel with { Labels = [new("team", "hr")] }, true, false), (DefaultChannel with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
+            (DefaultChannel with { ExceptLabels = [new("team", "hr")] }, false, true), (DefaultChannel with { Owners = ["B@example.org"] }, true, false),
+            (DefaultChannel with { Owners = ["Ops"] }, false, false), (DefaultChannel with { Kinds = [AlertKind.Lost] }, false, false),
+            (DefaultChannel with { Owners = ["hr"], Kinds = [AlertKind.Failed, AlertKind.NodeGone] }, true, true),
         ];
 
         Assert.All(rows, row => Assert.Equal(
             (row.Job, row.Job, row.Node),
-            (row.Channel.Wants(failed), row.Channel.Wants(Over(failed)), row.Channel.Wants(new Alert(AlertKind.NodeGone, "n1", Now, "")))));
+            (row.Channel.Accepts(failed), row.Channel.Accepts(RecoveryFrom(failed)), row.Channel.Accepts(new Alert(AlertKind.NodeGone, "n1", Now, "")))));
     }
 
     [Fact]
     public void Notifies_each_owner_of_their_own_jobs()
     {
-        channel = Plain with { To = ["ops@example.org", "owner"] };
+        channel = DefaultChannel with { To = ["ops@example.org", "owner"] };
         Raise(Failed("a") with { Owner = new Owner("", "a@example.org") }, Failed("b") with { Owner = new Owner("", "ops@example.org") }, Failed("c"));
-        Until(10);
+        RunUntilSecond(10);
 
         Assert.Equal([("", "3 jobs failed"), ("a@example.org", "a failed")], sent.Select(one => (one.Message.Delivery.To, one.Message.Delivery.Title)));
     }
@@ -62,23 +62,23 @@ public sealed class DeliveriesSpec
         foreach (var some in Enumerable.Range(0, 300).Chunk(100))
         {
             Raise([.. some.Select(i => Failed($"job{i}", $"12:00:{i % 60:00} job{i}: cannot write /data/out/{i}.csv: Permission denied"))]);
-            Until(second + 4);
+            RunUntilSecond(second + 4);
         }
 
         Raise(Failed("other", "disk full"));
-        Until(30);
+        RunUntilSecond(30);
         Assert.Equal(["17 301 jobs failed"], Sent);
-        Assert.Equal([300, 1], AlertWords.ByReason(sent[0].Message.Alerts).Select(same => same.Count));
+        Assert.Equal([300, 1], AlertWords.GroupByReason(sent[0].Message.Alerts).Select(same => same.Count));
     }
 
     [Fact]
     public void Retries_with_the_same_id_and_sends_the_recovery_afterwards()
     {
-        answer = DeliveryState.Sending;
-        Raise(Failed("a"), Over(Failed("a")));
-        Until(10);
-        answer = DeliveryState.Delivered;
-        Until(30);
+        receiptState = DeliveryState.Sending;
+        Raise(Failed("a"), RecoveryFrom(Failed("a")));
+        RunUntilSecond(10);
+        receiptState = DeliveryState.Delivered;
+        RunUntilSecond(30);
 
         Assert.Equal(["5 a failed", "7 a failed", "11 a failed", "12 a recovered"], Sent);
         Assert.Equal(2, sent.DistinctBy(one => one.Message.Delivery.Id).Count());
@@ -87,27 +87,27 @@ public sealed class DeliveriesSpec
     [Theory]
     [InlineData(DeliveryState.Sending, 6)]
     [InlineData(DeliveryState.Failed, 1)]
-    public void Lists_an_abandoned_delivery_as_failed_with_its_tries(DeliveryState said, int tries)
+    public void Lists_an_abandoned_delivery_as_failed_with_its_tries(DeliveryState response, int tries)
     {
-        answer = said;
+        receiptState = response;
         Raise(Failed("a"));
-        Until(300);
+        RunUntilSecond(300);
 
-        Assert.Equal([(DeliveryState.Failed, tries, "so it said")], Show().Deliveries.Select(d => (d.State, d.Tries, d.Detail)));
+        Assert.Equal([(DeliveryState.Failed, tries, "so it said")], ShowStatus().Deliveries.Select(d => (d.State, d.Tries, d.Detail)));
     }
 
     [Fact]
     public void Quiet_hours_hold_all_alerts_and_a_flapping_job_displaces_no_others()
     {
-        channel = Plain with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
+        channel = DefaultChannel with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
         Raise(Failed("first"));
-        Raise([.. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), Over(Failed("flaps")) }), Failed("payroll")]);
-        Assert.Equal("held by quiet hours until 2026-03-02T12:01:00Z", Assert.Single(Show().Deliveries).Detail);
+        Raise([.. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), RecoveryFrom(Failed("flaps")) }), Failed("payroll")]);
+        Assert.Equal("held by quiet hours until 2026-03-02T12:01:00Z", Assert.Single(ShowStatus().Deliveries).Detail);
         second = 58;
-        Until(62);
+        RunUntilSecond(62);
 
         Assert.Equal(["60 3 jobs failed; flaps recovered; 1190 more"], Sent);
-        Assert.Equal(AlertState.AlertsKept, book.Alerts.Count);
+        Assert.Equal(AlertState.AlertsKept, alertState.Alerts.Count);
     }
 
     [Fact]
@@ -116,11 +116,11 @@ public sealed class DeliveriesSpec
         for (var i = 0; i < 30; i++)
         {
             Raise(Failed($"job{i}"));
-            Until(second + 6);
+            RunUntilSecond(second + 6);
         }
 
-        Assert.StartsWith("held by the rate limit of 60 per hour", Show().Deliveries[0].Detail);
-        Until(200);
+        Assert.StartsWith("held by the rate limit of 60 per hour", ShowStatus().Deliveries[0].Detail);
+        RunUntilSecond(200);
         Assert.Equal([65, 125, 185], sent.Skip(10).Select(one => one.Second));
         Assert.Equal(30, sent.Sum(one => one.Message.Alerts.Length));
     }
@@ -128,9 +128,9 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Sends_each_alert_separately_when_grouping_is_off()
     {
-        channel = Plain with { Groups = false };
+        channel = DefaultChannel with { GroupsAlerts = false };
         Raise(Failed("a"), Failed("b"));
-        Until(5);
+        RunUntilSecond(5);
 
         Assert.Equal(["1 a failed", "2 b failed"], Sent);
     }
@@ -138,16 +138,16 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Pages_a_new_problem_within_a_minute_behind_300_failures_and_a_flapping_job()
     {
-        channel = Plain with { Type = "http", Groups = false };
+        channel = DefaultChannel with { Type = "http", GroupsAlerts = false };
         Raise([.. Enumerable.Range(0, 300).Select(i => Failed($"job{i}"))]);
         for (var i = 0; i < 15; i++)
         {
-            Raise(Failed("flaps"), Over(Failed("flaps")));
-            Until(second + 2);
+            Raise(Failed("flaps"), RecoveryFrom(Failed("flaps")));
+            RunUntilSecond(second + 2);
         }
 
         Raise(Failed("payroll"));
-        Until(second + 60);
+        RunUntilSecond(second + 60);
 
         Assert.Equal(301, sent.SelectMany(one => one.Message.Alerts).Count(alert => alert.Subject != "flaps"));
         Assert.Contains(sent, one => one.Message.Alerts is [{ Subject: "payroll" }]);
@@ -156,12 +156,12 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Does_not_retry_a_recovery_that_is_no_longer_true()
     {
-        answer = DeliveryState.Sending;
-        Raise(Over(Failed("a")), Failed("b"));
-        Until(5);
-        answer = DeliveryState.Delivered;
+        receiptState = DeliveryState.Sending;
+        Raise(RecoveryFrom(Failed("a")), Failed("b"));
+        RunUntilSecond(5);
+        receiptState = DeliveryState.Delivered;
         Raise(Failed("a"));
-        Until(30);
+        RunUntilSecond(30);
 
         Assert.Equal(["5 b failed; a recovered", "10 2 jobs failed"], Sent);
     }
@@ -171,13 +171,13 @@ public sealed class DeliveriesSpec
     [InlineData(false, "5 a is late; 25 a is starting on time again")]
     public void Resolves_a_job_only_when_no_alert_routed_to_the_channel_is_firing(bool getsFailures, string expected)
     {
-        channel = Plain with { Kinds = getsFailures ? [] : [AlertKind.Late] };
+        channel = DefaultChannel with { Kinds = getsFailures ? [] : [AlertKind.Late] };
         var (failed, late) = (Failed("a"), Failed("a") with { Kind = AlertKind.Late });
-        (Alert News, ImmutableArray<Alert> Open)[] steps = [(late, [late]), (failed, [late, failed]), (Over(late), [failed]), (Over(failed), [])];
+        (Alert News, ImmutableArray<Alert> Open)[] steps = [(late, [late]), (failed, [late, failed]), (RecoveryFrom(late), [failed]), (RecoveryFrom(failed), [])];
         foreach (var (news, open) in steps)
         {
-            book.Apply(Routing.Route(book, new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] }, Policy, Now));
-            Until(second + 10);
+            alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] }, Policy, Now));
+            RunUntilSecond(second + 10);
         }
 
         Assert.Equal(expected, string.Join("; ", Sent));
@@ -186,9 +186,9 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Honours_the_Retry_After_of_the_receiver()
     {
-        (answer, retryAfter) = (DeliveryState.Sending, TimeSpan.FromSeconds(30));
+        (receiptState, retryAfter) = (DeliveryState.Sending, TimeSpan.FromSeconds(30));
         Raise(Failed("a"));
-        Until(60);
+        RunUntilSecond(60);
 
         Assert.Equal(["5 a failed", "35 a failed"], Sent);
     }
@@ -198,17 +198,17 @@ public sealed class DeliveriesSpec
     [InlineData(true)]
     public void Retries_only_the_deferred_recipient_unless_it_accepted_a_newer_update(bool recovers)
     {
-        channel = Plain with { To = ["ok@example.org", "slow@example.org"] };
-        (deferred, refused) = (["slow@example.org"], "slow@example.org");
+        channel = DefaultChannel with { To = ["ok@example.org", "slow@example.org"] };
+        (deferredRecipients, refusedRecipient) = (["slow@example.org"], "slow@example.org");
         Raise(Failed("a"));
-        Until(20);
-        deferred = [];
-        Raise(recovers ? Over(Failed("a")) : Failed("b"));
-        Until(30);
-        refused = null;
-        Until(60);
+        RunUntilSecond(20);
+        deferredRecipients = [];
+        Raise(recovers ? RecoveryFrom(Failed("a")) : Failed("b"));
+        RunUntilSecond(30);
+        refusedRecipient = null;
+        RunUntilSecond(60);
 
-        var delivered = book.Deliveries.Values.Where(one => one.State == DeliveryState.Delivered).Select(one => $"{one.To} {one.Title}".Trim());
+        var delivered = alertState.Deliveries.Values.Where(one => one.State == DeliveryState.Delivered).Select(one => $"{one.To} {one.Title}".Trim());
         Assert.Equal(recovers ? ["a failed", "a recovered"] : ["a failed", "slow@example.org a failed", "b failed"], delivered);
         Assert.Contains(sent, one => one is { Second: 25, Message.Delivery.To: "" });
     }
@@ -222,11 +222,11 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Sends_a_digest_on_schedule_and_only_one_for_all_missed_times()
     {
-        channel = Plain with { Letter = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
+        channel = DefaultChannel with { Digest = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
         Raise(Failed("a"));
-        Until(70);
+        RunUntilSecond(70);
         second = 300_000;
-        Until(300_010);
+        RunUntilSecond(300_010);
 
         Assert.Equal(["60 Email digest", "300001 Email digest"], Sent);
     }
@@ -234,18 +234,18 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
     {
-        var troubles = new ClusterIncidents();
+        var incidents = new ClusterIncidents();
         var (a, b, c) = (Node("a"), Node("b"), Node("c"));
         NodeView[][] views = [[a, b, c], [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }], [b], [b], [b], [a, b]];
         foreach (var view in views)
         {
-            book.Apply(Routing.Route(book, troubles.JudgeNodes(book.Watches, view, Policy.NodeGrace, Now), Policy, Now));
-            Until(second + 30);
+            alertState.Apply(Routing.Route(alertState, incidents.EvaluateNodes(alertState.Watches, view, Policy.NodeGrace, Now), Policy, Now));
+            RunUntilSecond(second + 30);
         }
 
         Assert.Equal(["95 Node a is down", "155 Node a is back up"], Sent);
 
-        static NodeView Node(string name) => new(name, "", [], NoPairs, "up", null, null, null, null);
+        static NodeView Node(string name) => new(name, "", [], EmptyMap, "up", null, null, null, null);
     }
 
     [Theory]
@@ -255,31 +255,31 @@ public sealed class DeliveriesSpec
     [InlineData("a\nb", 0, "")]
     public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) => Assert.Equal(kept, AlertWords.LastLines(output, lines));
 
-    private static Alert Over(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
+    private static Alert RecoveryFrom(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
 
     private Alert Failed(string job) => new(AlertKind.Failed, job, Now, "exit code 1");
 
     private Alert Failed(string job, string output) => AlertWords.WithOutput(Failed(job), output, 10, findsCause: true);
 
-    private AlertsShown Show() => AlertsShown.Of(book, Policy, new ShowAlerts([], "", "", 10), Now);
+    private AlertsShown ShowStatus() => AlertsShown.FromState(alertState, Policy, new ShowAlerts([], "", "", 10), Now);
 
-    private void Raise(params Alert[] alerts) => book.Apply(Routing.Route(book, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
+    private void Raise(params Alert[] alerts) => alertState.Apply(Routing.Route(alertState, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
 
     // Simulates a failover every second, so only persisted state survives.
-    private void Until(int last)
+    private void RunUntilSecond(int last)
     {
         while (second < last)
         {
             second++;
-            (var whole, book) = (book.Whole, new AlertState("test"));
-            book.Apply(whole);
-            book.Apply(Routing.Letters(book, Policy, Now));
-            book.Apply(NotificationQueue.Revise(book, Policy, new HashSet<string>(), Now));
-            foreach (var tried in Dispatch.Due(book, Policy, new HashSet<string>(), Now).Deliveries)
+            (var whole, alertState) = (alertState.Snapshot, new AlertState("test"));
+            alertState.Apply(whole);
+            alertState.Apply(Routing.EnqueueDueDigests(alertState, Policy, Now));
+            alertState.Apply(NotificationQueue.Revise(alertState, Policy, new HashSet<string>(), Now));
+            foreach (var tried in Dispatch.StartDueDeliveries(alertState, Policy, new HashSet<string>(), Now).Deliveries)
             {
-                sent.Add((second, book.MessageOf(tried)));
-                var receipt = new Receipt(answer, "so it said") { RetryAfter = retryAfter, Deferred = tried.To.Length == 0 ? deferred : [] };
-                book.Apply(Dispatch.Settle(book, tried, tried.To == refused ? new Receipt(DeliveryState.Sending, "450") : receipt, Policy, Now));
+                sent.Add((second, alertState.GetMessage(tried)));
+                var receipt = new Receipt(receiptState, "so it said") { RetryAfter = retryAfter, Deferred = tried.To.Length == 0 ? deferredRecipients : [] };
+                alertState.Apply(Dispatch.RecordResult(alertState, tried, tried.To == refusedRecipient ? new Receipt(DeliveryState.Sending, "450") : receipt, Policy, Now));
             }
         }
     }

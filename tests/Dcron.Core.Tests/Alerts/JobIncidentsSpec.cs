@@ -11,12 +11,12 @@ namespace Dcron.Core.Tests.Alerts;
 public sealed class JobIncidentsSpec
 {
     private static readonly DateTimeOffset Noon = Story.Noon;
-    private static readonly Expectations BySix = new() { DoneBy = new TimeOnly(6, 0), TimeZone = "Europe/Berlin" };
+    private static readonly Expectations DoneBySix = new() { DoneBy = new TimeOnly(6, 0), TimeZone = "Europe/Berlin" };
 
-    private readonly AlertState book = new("test");
-    private readonly List<Alert> told = [];
+    private readonly AlertState state = new("test");
+    private readonly List<Alert> raised = [];
 
-    private string Kinds => string.Join(' ', told.Select(alert => alert.Kind.Word()));
+    private string RaisedKinds => string.Join(' ', raised.Select(alert => alert.Kind.ToName()));
 
     [Theory]
     [InlineData("Succeeded Succeeded", "")]
@@ -28,33 +28,33 @@ public sealed class JobIncidentsSpec
     {
         foreach (var often in new[] { true, false })
         {
-            var story = Story.Of("@manually");
+            var story = Story.Create("@manually");
             foreach (var (i, outcome) in outcomes.Split(' ').Index())
             {
                 story.At(i + 1).Run($"m{i}");
-                story.Finishes(story.Job.Open[0].Attempts[0].Id, Enum.Parse<Outcome>(outcome));
-                if (often) Look(story);
+                story.Finish(story.Job.Open[0].Attempts[0].Id, Enum.Parse<Outcome>(outcome));
+                if (often) Evaluate(story);
             }
 
-            Look(story);
-            Assert.Equal(kinds, Kinds);
-            told.Clear();
-            book.Apply(new AlertEntry { Forgotten = ["j"] });
+            Evaluate(story);
+            Assert.Equal(kinds, RaisedKinds);
+            raised.Clear();
+            state.Apply(new AlertEntry { Forgotten = ["j"] });
         }
     }
 
     [Fact]
     public void Alerts_after_the_last_retry_even_if_the_failure_event_was_lost()
     {
-        var story = Story.Of(Story.Definition("@manually") with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        var story = Story.Create(Story.Definition("@manually") with { Retry = RetryPolicy.None with { Attempts = 2 } });
         story.At(1).Run("m1");
-        story.Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
-        Look(story);
-        Assert.Empty(told);
+        story.Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
+        Evaluate(story);
+        Assert.Empty(raised);
 
-        story.At(20).Finishes(story.Job.Open[0].Attempts[1].Id, Outcome.Failed);
-        Look(Sight(story.Job, []), story.Now);
-        Assert.Equal("failed", Kinds);
+        story.At(20).Finish(story.Job.Open[0].Attempts[1].Id, Outcome.Failed);
+        Evaluate(ToAlertFacts(story.Job, []), story.Now);
+        Assert.Equal("failed", RaisedKinds);
     }
 
     [Theory]
@@ -63,26 +63,26 @@ public sealed class JobIncidentsSpec
     [InlineData(1, "failed recovered")]
     public void A_success_for_an_earlier_due_time_resolves_nothing(int hours, string kinds)
     {
-        var job = Expecting("@hourly", Expectations.None);
+        var job = JobWithSla("@hourly", Expectations.None);
         LastOutcome failure = new(ExecutionId.Scheduled(job.Name, Noon.AddHours(1)), Outcome.Failed, "exit code 1", Noon.AddHours(1));
         LastOutcome success = new(new ExecutionId(job.Name, Noon.AddHours(1 + hours), "b1"), Outcome.Succeeded, "", Noon.AddHours(3));
         var manual = failure with { Execution = new ExecutionId(job.Name, Noon.AddHours(2.5), "m1"), At = Noon.AddHours(2.5) };
 
-        Look(job with { Last = [success, manual, failure] }, success.At);
+        Evaluate(job with { Last = [success, manual, failure] }, success.At);
 
-        Assert.Equal(kinds, Kinds);
+        Assert.Equal(kinds, RaisedKinds);
     }
 
     [Fact]
     public void A_manual_run_of_one_branch_raises_no_alert_for_the_join_job()
     {
-        var job = Expecting("@manually", Expectations.None);
+        var job = JobWithSla("@manually", Expectations.None);
         const string Reason = "after: 'top' has no part in this run, so 'j' did not run";
         LastOutcome skip = new(new ExecutionId(job.Name, Noon, "m1"), Outcome.Skipped, Reason, Noon.AddHours(1));
 
-        Look(job with { Last = [skip] }, skip.At);
+        Evaluate(job with { Last = [skip] }, skip.At);
 
-        Assert.Empty(told);
+        Assert.Empty(raised);
     }
 
     [Fact]
@@ -94,13 +94,13 @@ public sealed class JobIncidentsSpec
         chain.PutAfter("c", "b");
         chain.PutAfter("handler", AfterOn.Failure, AfterJoin.All, "a");
         chain.At(1).Run("a");
-        chain.Ends("a");
-        chain.Ends("b", Outcome.Failed);
+        chain.FinishAll("a");
+        chain.FinishAll("b", Outcome.Failed);
 
-        foreach (var job in chain.Jobs) Look(Sight(job, chain.Events), chain.Now);
+        foreach (var job in chain.Jobs) Evaluate(ToAlertFacts(job, chain.Events), chain.Now);
 
-        Assert.Equal(["b failed", "c did not run"], told.Select(alert => AlertWords.Headline(alert)).Order());
-        Assert.StartsWith("'b' failed", told.Single(alert => alert.Subject == "c").Cause);
+        Assert.Equal(["b failed", "c did not run"], raised.Select(alert => AlertWords.Headline(alert)).Order());
+        Assert.StartsWith("'b' failed", raised.Single(alert => alert.Subject == "c").Cause);
     }
 
     [Theory]
@@ -109,13 +109,13 @@ public sealed class JobIncidentsSpec
     [InlineData("*/10 * * * *", 3300, true, "")]
     public void Alerts_for_unplaced_or_missed_due_times_unless_one_catches_up(string schedule, int seconds, bool hasNode, string kinds)
     {
-        var story = Story.Of(schedule);
+        var story = Story.Create(schedule);
         if (!hasNode) story.Nodes = [];
 
-        Look(story.At(seconds).Plan());
+        Evaluate(story.At(seconds).Plan());
 
         Assert.NotEmpty(story.Skips);
-        Assert.Equal(kinds, Kinds);
+        Assert.Equal(kinds, RaisedKinds);
     }
 
     [Theory]
@@ -127,14 +127,14 @@ public sealed class JobIncidentsSpec
     [InlineData("usual", "usual", "2 2 2 2 2 20 0", "")]
     public void Compares_run_durations_with_a_fixed_or_usual_limit(string? most, string? least, string seconds, string kinds)
     {
-        var job = Expecting("@hourly", new Expectations { RunsAtMost = Bound(most), RunsAtLeast = Bound(least) });
+        var job = JobWithSla("@hourly", new Expectations { RunsAtMost = Bound(most), RunsAtLeast = Bound(least) });
         foreach (var (i, length) in seconds.Split(' ').Select(int.Parse).Index())
         {
             var now = Noon.AddHours(i + 1.5);
-            Look(job = job with { Runs = job.Runs.Add(Run(job, i + 1, 0, length, now)) }, now);
+            Evaluate(job = job with { Runs = job.Runs.Add(CreateRunTimes(job, i + 1, 0, length, now)) }, now);
         }
 
-        Assert.Equal(kinds, Kinds);
+        Assert.Equal(kinds, RaisedKinds);
 
         static RunLength? Bound(string? text) => text is null ? null : text == "usual" ? RunLength.Usual : new RunLength(DurationText.Parse(text));
     }
@@ -142,7 +142,7 @@ public sealed class JobIncidentsSpec
     [Fact]
     public void Raises_late_and_too_long_alerts_before_the_run_ends()
     {
-        var job = Expecting("@hourly", new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) });
+        var job = JobWithSla("@hourly", new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) });
         (int Hour, int? Delay, int? Length, int At, string Kinds)[] steps =
         [
             (1, null, null, 50, ""), (1, null, null, 70, "late"), (1, 80, null, 400, "too-long"), (1, 80, 500, 600, ""), (2, 1, 5, 9, "recovered recovered"),
@@ -150,9 +150,9 @@ public sealed class JobIncidentsSpec
         foreach (var step in steps)
         {
             var now = Noon.AddHours(step.Hour).AddSeconds(step.At);
-            told.Clear();
-            Look(job with { Runs = [Run(job, step.Hour, step.Delay, step.Length, now)] }, now);
-            Assert.Equal(step.Kinds, Kinds);
+            raised.Clear();
+            Evaluate(job with { Runs = [CreateRunTimes(job, step.Hour, step.Delay, step.Length, now)] }, now);
+            Assert.Equal(step.Kinds, RaisedKinds);
         }
     }
 
@@ -164,16 +164,16 @@ public sealed class JobIncidentsSpec
     public void A_dependent_job_deadline_applies_only_on_days_its_upstream_is_due(string head, int doneAtHour, string kinds)
     {
         var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Of("head") }, Noon, Noon, []);
-        var job = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix }, Noon, Noon, []);
+        var job = new JobAlertFacts(Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with { Expect = DoneBySix }, Noon, Noon, []);
         for (var now = Noon; now < Noon.AddDays(1); now = now.AddHours(1))
         {
             if (now == Noon.AddHours(doneAtHour)) job = job with { Last = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)] };
-            var deadline = ExpectationRules.Deadline(job.Definition, now)!.Value;
-            Look(job with { Owed = ExpectationRules.Owed(job, deadline, new[] { parent }.ToDictionary(p => p.Name)) }, now);
+            var deadline = ExpectationRules.FindLastDeadline(job.Definition, now)!.Value;
+            Evaluate(job with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(job, deadline, new[] { parent }.ToDictionary(p => p.Name)) }, now);
         }
 
-        Assert.Equal(kinds, Kinds);
-        Assert.All(told.Take(1), alert => Assert.Equal(Noon.AddHours(17), alert.At));
+        Assert.Equal(kinds, RaisedKinds);
+        Assert.All(raised.Take(1), alert => Assert.Equal(Noon.AddHours(17), alert.At));
     }
 
     [Theory]
@@ -184,7 +184,7 @@ public sealed class JobIncidentsSpec
     [InlineData("kill kill kill", "")]
     public void Three_overlaps_in_a_row_raise_an_alert(string ends, string kinds)
     {
-        var job = Expecting("@hourly", Expectations.None);
+        var job = JobWithSla("@hourly", Expectations.None);
         foreach (var (i, word) in ends.Split(' ').Index())
         {
             var (outcome, reason) = word switch
@@ -195,10 +195,10 @@ public sealed class JobIncidentsSpec
                 _ => (Outcome.Succeeded, ""),
             };
             var due = Noon.AddHours(i + 1);
-            Look(job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)] }, due);
+            Evaluate(job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)] }, due);
         }
 
-        Assert.Equal(kinds, Kinds);
+        Assert.Equal(kinds, RaisedKinds);
     }
 
     [Theory]
@@ -207,12 +207,12 @@ public sealed class JobIncidentsSpec
     public void After_an_edit_only_a_run_that_was_due_can_be_overdue(Outcome? outcome, string kinds)
     {
         var (due, deadline) = (Noon.AddHours(14), Noon.AddHours(17));
-        var job = Expecting("0 3 * * *", BySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
+        var job = JobWithSla("0 3 * * *", DoneBySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
         if (outcome is { } ended) job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
 
-        Look(job with { Owed = ExpectationRules.Owed(job, deadline, new Dictionary<JobId, JobAlertFacts>()) }, deadline);
+        Evaluate(job with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(job, deadline, new Dictionary<JobId, JobAlertFacts>()) }, deadline);
 
-        Assert.Equal(kinds, Kinds);
+        Assert.Equal(kinds, RaisedKinds);
     }
 
     [Theory]
@@ -222,64 +222,64 @@ public sealed class JobIncidentsSpec
     public void A_deadline_in_a_DST_gap_keeps_its_offset_from_the_due_time(string schedule, string doneBy, int seconds)
     {
         Assert.True(DayTime.TryParse(doneBy, out var time));
-        var job = InBerlin(schedule, new Expectations { DoneBy = time });
+        var job = BerlinJobWithSla(schedule, new Expectations { DoneBy = time });
 
-        var deadline = ExpectationRules.Deadline(job.Definition, new DateTimeOffset(2026, 3, 29, 12, 0, 0, default))!.Value;
+        var deadline = ExpectationRules.FindLastDeadline(job.Definition, new DateTimeOffset(2026, 3, 29, 12, 0, 0, default))!.Value;
 
-        Assert.Equal(deadline.AddSeconds(-seconds), ExpectationRules.Owed(job, deadline, new Dictionary<JobId, JobAlertFacts>()));
-        Assert.Equal(28, ExpectationRules.Deadline(job.Definition, deadline.AddSeconds(-1))!.Value.Day);
+        Assert.Equal(deadline.AddSeconds(-seconds), ExpectationRules.FindRequiredDueTime(job, deadline, new Dictionary<JobId, JobAlertFacts>()));
+        Assert.Equal(28, ExpectationRules.FindLastDeadline(job.Definition, deadline.AddSeconds(-1))!.Value.Day);
     }
 
     [Fact]
     public void A_dependent_job_inherits_the_common_time_zone_of_its_upstream_jobs()
     {
-        var step = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix with { TimeZone = null } }, Noon, Noon, []);
-        var head = InBerlin("0 2 * * *", Expectations.None);
+        var step = new JobAlertFacts(Story.DependentJob(AfterOn.Success, AfterJoin.All, "head") with { Expect = DoneBySix with { TimeZone = null } }, Noon, Noon, []);
+        var head = BerlinJobWithSla("0 2 * * *", Expectations.None);
 
         Assert.True(ExpectationRules.InheritsZone(step.Definition));
-        Assert.Equal("Europe/Berlin", ExpectationRules.CommonZone([step, head, Expecting("@manually", Expectations.None)]));
-        Assert.Null(ExpectationRules.CommonZone([head, Expecting("0 2 * * *", Expectations.None)]));
+        Assert.Equal("Europe/Berlin", ExpectationRules.CommonZone([step, head, JobWithSla("@manually", Expectations.None)]));
+        Assert.Null(ExpectationRules.CommonZone([head, JobWithSla("0 2 * * *", Expectations.None)]));
     }
 
     [Fact]
     public void A_paused_job_is_never_overdue_and_removing_the_SLA_closes_its_alert()
     {
-        var (job, deadline) = (Expecting("0 2 * * *", BySix), Noon.AddHours(17));
-        Assert.Null(ExpectationRules.Owed(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));
+        var (job, deadline) = (JobWithSla("0 2 * * *", DoneBySix), Noon.AddHours(17));
+        Assert.Null(ExpectationRules.FindRequiredDueTime(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));
 
-        Look(job with { Owed = Noon.AddHours(14) }, deadline);
-        Look(Expecting("0 2 * * *", Expectations.None), deadline);
+        Evaluate(job with { RequiredDueTime = Noon.AddHours(14) }, deadline);
+        Evaluate(JobWithSla("0 2 * * *", Expectations.None), deadline);
 
-        Assert.Equal(("overdue recovered", true, "its SLA was removed"), (Kinds, told[1].IsClosed, told[1].Cause));
-        Assert.Empty(book.Watches["j"].Open);
+        Assert.Equal(("overdue recovered", true, "its SLA was removed"), (RaisedKinds, raised[1].IsClosed, raised[1].Cause));
+        Assert.Empty(state.Watches["j"].Open);
     }
 
-    private static JobAlertFacts Expecting(string schedule, Expectations expect) => new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
+    private static JobAlertFacts JobWithSla(string schedule, Expectations expect) => new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
 
-    private static JobAlertFacts InBerlin(string schedule, Expectations expect) =>
+    private static JobAlertFacts BerlinJobWithSla(string schedule, Expectations expect) =>
         new(Story.Definition(schedule) with { Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Of("j")), Expect = expect }, Noon, Noon, []);
 
-    private static RunTimes Run(JobAlertFacts job, int hour, int? delay, int? length, DateTimeOffset now)
+    private static RunTimes CreateRunTimes(JobAlertFacts job, int hour, int? delay, int? length, DateTimeOffset now)
     {
         var id = ExecutionId.Scheduled(job.Name, Noon.AddHours(hour));
         DateTimeOffset? started = delay is null ? null : id.Due.AddSeconds(delay.Value);
         var result = length is null ? null : new AttemptResult(Outcome.Succeeded, 0, "", started, started!.Value.AddSeconds(length.Value));
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, started, result);
-        return RunTimes.Of(new ExecutionView(id, Trigger.Schedule, 1, [attempt]) { Outcome = result?.Outcome }, job.Definition, now);
+        return RunTimes.FromExecution(new ExecutionView(id, Trigger.Schedule, 1, [attempt]) { Outcome = result?.Outcome }, job.Definition, now);
     }
 
-    private static JobAlertFacts Sight(JobState job, IEnumerable<JobEvent> events) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+    private static JobAlertFacts ToAlertFacts(JobState job, IEnumerable<JobEvent> events) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
-        Setbacks = [.. events.Where(e => e.Job == job.Name).Select(Setback.Of).OfType<Setback>()],
+        RecentFailures = [.. events.Where(e => e.Job == job.Name).Select(RunFailure.FromEvent).OfType<RunFailure>()],
     };
 
-    private void Look(Story story) => Look(Sight(story.Job, story.Events), story.Now);
+    private void Evaluate(Story story) => Evaluate(ToAlertFacts(story.Job, story.Events), story.Now);
 
-    private void Look(JobAlertFacts job, DateTimeOffset now)
+    private void Evaluate(JobAlertFacts job, DateTimeOffset now)
     {
-        var found = JobIncidents.Judge(job, book.Watches.GetValueOrDefault(job.Name.Value), Noon, now);
-        told.AddRange(found.Alerts);
-        book.Apply(found with { Alerts = [] });
-        Assert.True(JobIncidents.Judge(job, book.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty, "A new scheduler would tell it again.");
+        var found = JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now);
+        raised.AddRange(found.Alerts);
+        state.Apply(found with { Alerts = [] });
+        Assert.True(JobIncidents.Evaluate(job, state.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty, "A new scheduler would tell it again.");
     }
 }

@@ -13,12 +13,12 @@ namespace Dcron.Core.Tests.Alerts;
 /// </summary>
 public sealed class NotificationSimulationSpec
 {
-    private const int Jobs = 30, Flapping = 2, StormSeconds = 600, CalmSeconds = 2100;
+    private const int JobCount = 30, FlappingJobCount = 2, StormSeconds = 600, CalmSeconds = 2100;
 
     // One rate limit interval, plus the one-second step in which the simulation sends.
-    private const int Deadline = 61;
+    private const int DeadlineSeconds = 61;
 
-    private static readonly HashSet<string> NoneUnderWay = [];
+    private static readonly HashSet<string> NoneInFlight = [];
 
     private readonly Dictionary<string, JobAlertFacts> jobs = [];
     private readonly Dictionary<string, int> failingSince = [], silencedUntil = [];
@@ -27,7 +27,7 @@ public sealed class NotificationSimulationSpec
 
     public static TheoryData<string, bool, int> Scenarios => new(
         from type in new[] { "webhook", "http" }
-        from seed in Enumerable.Range(1, TestDepth.Share(10))
+        from seed in Enumerable.Range(1, TestDepth.Scale(10))
         select (type, type == "webhook" && seed % 2 == 0, seed));
 
     [Theory]
@@ -35,7 +35,7 @@ public sealed class NotificationSimulationSpec
     public void Notifies_every_lasting_failure_in_time_and_ends_with_the_true_state(string type, bool groups, int seed)
     {
         var random = new Random(seed);
-        var channel = new AlertChannel("c", type, 60) { Groups = groups, Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0) };
+        var channel = new AlertChannel("c", type, 60) { GroupsAlerts = groups, Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0) };
         var policy = new AlertPolicy([channel], TimeSpan.FromSeconds(5), TimeSpan.FromDays(1), TimeSpan.Zero, 0);
         var upAt = 0;
         for (var second = 1; second <= StormSeconds + CalmSeconds; second++)
@@ -43,27 +43,27 @@ public sealed class NotificationSimulationSpec
             var now = Story.Noon.AddSeconds(second);
             if (second <= StormSeconds)
             {
-                for (var job = 0; job < Jobs; job++) Disturb($"j{job}", random.Next(job < Flapping ? 6 : 300) == 0, random, second);
+                for (var job = 0; job < JobCount; job++) ApplyRandomChanges($"j{job}", random.Next(job < FlappingJobCount ? 6 : 300) == 0, random, second);
                 if (random.Next(300) == 0) upAt = second + random.Next(120);
             }
 
             state.Apply(Routing.Route(state, Evaluate(now), policy, now));
-            state.Apply(Reminders.Due(state, policy, now));
-            state.Apply(NotificationQueue.Revise(state, policy, NoneUnderWay, now));
-            var due = Dispatch.Due(state, policy, NoneUnderWay, now);
+            state.Apply(Reminders.EnqueueDue(state, policy, now));
+            state.Apply(NotificationQueue.Revise(state, policy, NoneInFlight, now));
+            var due = Dispatch.StartDueDeliveries(state, policy, NoneInFlight, now);
             state.Apply(due);
             foreach (var delivery in due.Deliveries)
             {
-                if (second >= upAt) Receive(state.MessageOf(delivery));
+                if (second >= upAt) Receive(state.GetMessage(delivery));
                 var receipt = new Receipt(second >= upAt ? DeliveryState.Delivered : DeliveryState.Sending, "");
-                state.Apply(Dispatch.Settle(state, delivery, receipt, policy, now));
+                state.Apply(Dispatch.RecordResult(state, delivery, receipt, policy, now));
             }
 
             if (random.Next(50) == 0) FailOver();
 
             // After an outage, allow time for the pending retry, which is sent first.
             var countsFrom = upAt == 0 ? 0 : upAt + 300;
-            var overdue = failingSince.Where(job => second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max() > Deadline);
+            var overdue = failingSince.Where(job => second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max() > DeadlineSeconds);
             Assert.Empty(overdue.Select(job => job.Key).Except(firingAtReceiver));
         }
 
@@ -72,7 +72,7 @@ public sealed class NotificationSimulationSpec
         Assert.InRange(attempted, 1, 10 + (StormSeconds / 60));
     }
 
-    private void Disturb(string name, bool toggles, Random random, int second)
+    private void ApplyRandomChanges(string name, bool toggles, Random random, int second)
     {
         var now = Story.Noon.AddSeconds(second);
         var job = jobs.GetValueOrDefault(name) ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Of(name) }, now, now, []);
@@ -80,7 +80,7 @@ public sealed class NotificationSimulationSpec
         {
             var fails = failingSince.TryAdd(name, second) || !failingSince.Remove(name);
             var end = new LastOutcome(ExecutionId.Scheduled(job.Name, now), fails ? Outcome.Failed : Outcome.Succeeded, "", now);
-            job = job with { Last = [end, .. job.Last.Take(JobState.LastKept - 1)] };
+            job = job with { Last = [end, .. job.Last.Take(JobState.MaxLastOutcomes - 1)] };
         }
 
         jobs[name] = job;
@@ -104,10 +104,10 @@ public sealed class NotificationSimulationSpec
         }
     }
 
-    private AlertEntry Evaluate(DateTimeOffset now) => AlertEntry.Of(
+    private AlertEntry Evaluate(DateTimeOffset now) => AlertEntry.Merge(
     [
-        .. jobs.Select(job => JobIncidents.Judge(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)),
-        .. state.Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key)).Select(watch => JobIncidents.Deleted(watch, now)),
+        .. jobs.Select(job => JobIncidents.Evaluate(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)),
+        .. state.Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key)).Select(watch => JobIncidents.CloseForDeletedJob(watch, now)),
     ]);
 
     private void Receive(AlertMessage message)
@@ -127,7 +127,7 @@ public sealed class NotificationSimulationSpec
 
     private void FailOver()
     {
-        (var whole, state) = (state.Whole, new AlertState("test"));
+        (var whole, state) = (state.Snapshot, new AlertState("test"));
         state.Apply(whole);
     }
 }

@@ -8,12 +8,12 @@ namespace Dcron.Core.Tests.Alerts;
 /// <summary>Messages that a pager receives after an outage, after rejecting notifications, or after a summary is resolved. The scheduler fails over every second.</summary>
 public sealed class RedeliverySpec
 {
-    private static readonly HashSet<string> NoneUnderWay = [];
+    private static readonly HashSet<string> NoneInFlight = [];
 
     private readonly List<string> received = [];
-    private AlertChannel pager = new("pager", "http", 3600) { Groups = false };
+    private AlertChannel pager = new("pager", "http", 3600) { GroupsAlerts = false };
     private AlertState state = new("test");
-    private Func<Delivery, DeliveryState> answer = _ => DeliveryState.Delivered;
+    private Func<Delivery, DeliveryState> respond = _ => DeliveryState.Delivered;
     private DateTimeOffset now = Story.Noon;
 
     private AlertPolicy Policy => new([pager], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
@@ -21,10 +21,10 @@ public sealed class RedeliverySpec
     [Fact]
     public void Each_job_keeps_its_own_page_after_an_outage()
     {
-        answer = _ => DeliveryState.Sending;
+        respond = _ => DeliveryState.Sending;
         Fail("a", "b", "c", "d").Wait(300);
         Recover("a").Wait(60);
-        answer = _ => DeliveryState.Delivered;
+        respond = _ => DeliveryState.Delivered;
 
         Wait(60);
 
@@ -35,10 +35,10 @@ public sealed class RedeliverySpec
     public void Rejected_notifications_that_still_apply_are_resent_once_the_receiver_works()
     {
         Fail("old", "again").Wait(5);
-        answer = _ => DeliveryState.Failed;
+        respond = _ => DeliveryState.Failed;
         Recover("old").Recover("again").Wait(5).Fail("firing", "again", "silenced").Wait(60);
         state.Apply(new AlertEntry { Silences = [new Silence("s", now, now.AddDays(1), "", "") { Jobs = ["silenced"] }] });
-        answer = _ => DeliveryState.Delivered;
+        respond = _ => DeliveryState.Delivered;
         Wait(60);
         received.Clear();
 
@@ -50,7 +50,7 @@ public sealed class RedeliverySpec
     [Fact]
     public void An_alert_that_is_always_rejected_is_tried_three_times()
     {
-        answer = delivery => delivery.IsTest ? DeliveryState.Delivered : DeliveryState.Failed;
+        respond = delivery => delivery.IsTest ? DeliveryState.Delivered : DeliveryState.Failed;
         Fail("a").Wait(5);
 
         for (var i = 0; i < 5; i++) SendTest().Wait(5);
@@ -83,7 +83,7 @@ public sealed class RedeliverySpec
     private RedeliverySpec Route(AlertEntry found) => Store(Routing.Route(state, found, Policy, now));
 
     private RedeliverySpec SendTest() =>
-        Store(Routing.Test(state, new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None), Policy, now));
+        Store(Routing.CreateTest(state, new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None), Policy, now));
 
     private RedeliverySpec Store(AlertEntry entry)
     {
@@ -95,12 +95,12 @@ public sealed class RedeliverySpec
     {
         for (var end = now.AddSeconds(seconds); now < end; now = now.AddSeconds(1))
         {
-            (var whole, state) = (state.Whole, new AlertState("test"));
-            Store(whole).Store(Reminders.Due(state, Policy, now)).Store(NotificationQueue.Revise(state, Policy, NoneUnderWay, now));
-            foreach (var tried in Dispatch.Due(state, Policy, NoneUnderWay, now).Deliveries)
+            (var whole, state) = (state.Snapshot, new AlertState("test"));
+            Store(whole).Store(Reminders.EnqueueDue(state, Policy, now)).Store(NotificationQueue.Revise(state, Policy, NoneInFlight, now));
+            foreach (var tried in Dispatch.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
             {
-                if (answer(tried) == DeliveryState.Delivered) received.Add(tried.Title);
-                Store(Dispatch.Settle(state, tried, new Receipt(answer(tried), "HTTP"), Policy, now));
+                if (respond(tried) == DeliveryState.Delivered) received.Add(tried.Title);
+                Store(Dispatch.RecordResult(state, tried, new Receipt(respond(tried), "HTTP"), Policy, now));
             }
         }
 

@@ -10,7 +10,7 @@ namespace Dcron.Core.Tests.Alerts;
 
 public sealed class SilencesSpec
 {
-    private static readonly Acknowledgement Ada = new(Story.Noon, "ada", "looking");
+    private static readonly Acknowledgement AdaAcknowledgement = new(Story.Noon, "ada", "looking");
 
     [Theory]
     [InlineData("", "FFFFFS", "4 c: j failed", "6 c: j recovered")]
@@ -20,7 +20,7 @@ public sealed class SilencesSpec
     public void A_silence_mutes_alerts_and_reminders_but_not_recoveries_of_notified_alerts(string before, string during, params string[] sent)
     {
         var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
-        story.Store(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 4)), story.Now).Entry);
+        story.Store(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 4)), story.Now).Entry);
 
         Assert.Equal(sent, story.Play(during).Sent);
     }
@@ -29,8 +29,8 @@ public sealed class SilencesSpec
     public void A_silenced_alert_is_listed_and_is_notified_when_the_silence_is_removed()
     {
         var story = new AlertStory(Channel("c"));
-        story.Store(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 60)), story.Now).Entry);
-        var shown = AlertsShown.Of(story.Play("F").State, story.Policy, new ShowAlerts([], "", "", 10), story.Now);
+        story.Store(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 60)), story.Now).Entry);
+        var shown = AlertsShown.FromState(story.Play("F").State, story.Policy, new ShowAlerts([], "", "", 10), story.Now);
         Assert.Equal((1, Story.Noon.AddHours(1)), (shown.Alerts.Length, shown.Open[0].SilencedUntil));
 
         Assert.Empty(AlertControls.Decide(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now).Answer.Silences);
@@ -43,7 +43,7 @@ public sealed class SilencesSpec
     public void An_acknowledgement_stops_reminders_and_ends_with_its_alert()
     {
         var story = new AlertStory(Channel("c", repeat: 2)).Play("F");
-        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, Ada)).Entry);
+        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry);
 
         Assert.Equal(["1 c: j failed", "5 c: j recovered", "6 c: j failed", "8 c: Reminder: j failed"], story.Play("FFFSF..").Sent);
     }
@@ -53,11 +53,11 @@ public sealed class SilencesSpec
     {
         var story = new AlertStory(Channel("c")).Play("F");
         var stale = new AlertEntry { Watches = [story.State.Watches["j"] with { Notices = null }] };
-        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, Ada)).Entry);
+        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, AdaAcknowledgement)).Entry);
 
         story.Store(Routing.Route(story.State, stale, story.Policy, story.Now));
 
-        Assert.Equal(Ada, story.State.Watches["j"].Open[0].Acknowledged);
+        Assert.Equal(AdaAcknowledgement, story.State.Watches["j"].Open[0].Acknowledged);
         Assert.Single(story.Play(".").Sent);
     }
 
@@ -67,7 +67,7 @@ public sealed class SilencesSpec
     [InlineData("k", false, "")]
     public void An_acknowledgement_needs_the_right_subject_and_labels(string subject, bool isNode, string team)
     {
-        var asked = new AcknowledgeAlerts(team.Length == 0 ? [] : [new JobLabel("team", team)], subject, isNode, Ada);
+        var asked = new AcknowledgeAlerts(team.Length == 0 ? [] : [new JobLabel("team", team)], subject, isNode, AdaAcknowledgement);
 
         Assert.True(AlertControls.Decide(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
     }
@@ -100,12 +100,12 @@ public sealed class SilencesSpec
     public void The_duration_and_the_number_of_silences_are_limited()
     {
         var story = new AlertStory();
-        Assert.Single(For(story, minutes: 91 * 1440).Problems());
-        story.Store(new AlertEntry { Silences = [.. Enumerable.Range(0, Silence.MaxActive).Select(i => For(story, minutes: 1) with { Id = $"{i}" })] });
+        Assert.Single(CreateSilence(story, minutes: 91 * 1440).Validate());
+        story.Store(new AlertEntry { Silences = [.. Enumerable.Range(0, Silence.MaxActive).Select(i => CreateSilence(story, minutes: 1) with { Id = $"{i}" })] });
 
-        Assert.Empty(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 9)), story.Now).Answer.Silences);
-        story.Store(AlertControls.Decide(story.Play(".").State, new AddSilence(For(story, minutes: 9)), story.Now).Entry);
-        Assert.Equal("s", Assert.Single(story.State.Whole.Silences).Id);
+        Assert.Empty(AlertControls.Decide(story.State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now).Answer.Silences);
+        story.Store(AlertControls.Decide(story.Play(".").State, new AddSilence(CreateSilence(story, minutes: 9)), story.Now).Entry);
+        Assert.Equal("s", Assert.Single(story.State.Snapshot.Silences).Id);
     }
 
     [Fact]
@@ -119,7 +119,7 @@ public sealed class SilencesSpec
         {
             // Each silence is created with a different token.
             ImmutableArray<JobLabel> scope = team is null ? [] : [new("team", team)];
-            var silence = For(story, minutes: 9) with { Id = $"{team}{i}", Subject = $"{team}{i}", Labels = scope };
+            var silence = CreateSilence(story, minutes: 9) with { Id = $"{team}{i}", Subject = $"{team}{i}", Labels = scope };
             var (entry, answer) = AlertControls.Decide(story.State, new AddSilence(silence) { Scope = scope }, story.Now);
             story.Store(entry);
             return !answer.Silences.IsEmpty;
@@ -134,7 +134,7 @@ public sealed class SilencesSpec
     {
         var failed = new Alert(AlertKind.Failed, "backup-fz57zas674ka", Story.Noon, "") { ShortName = "backup" };
 
-        Assert.Equal(matches, (For(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon));
+        Assert.Equal(matches, (CreateSilence(new AlertStory(), minutes: 1) with { Jobs = [name] }).Covers(failed, Story.Noon));
         Assert.Equal(matches, (Channel("c") with { Jobs = [name] }).Covers(failed));
     }
 
@@ -145,15 +145,15 @@ public sealed class SilencesSpec
     {
         var skipped = new Alert(AlertKind.Skipped, "dependent", Story.Noon, cause) { Reason = MissReason.Upstream };
 
-        Assert.Equal(covers, For(new AlertStory(), minutes: 1).Covers(skipped, Story.Noon));
+        Assert.Equal(covers, CreateSilence(new AlertStory(), minutes: 1).Covers(skipped, Story.Noon));
     }
 
-    private static Silence For(AlertStory story, int minutes) => new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };
+    private static Silence CreateSilence(AlertStory story, int minutes) => new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };
 
     private static (Silence Silence, List<string> Problems) Read(string filters)
     {
         using var json = JsonDocument.Parse($$"""{ {{filters}}, "until": "{{Story.Noon.AddHours(1):O}}" }""");
         var silence = SilenceDocument.Read(json.RootElement, out var problems) with { CreatedAt = Story.Noon };
-        return (silence, [.. problems.Concat(silence.Problems()).Select(problem => problem.ToString())]);
+        return (silence, [.. problems.Concat(silence.Validate()).Select(problem => problem.ToString())]);
     }
 }

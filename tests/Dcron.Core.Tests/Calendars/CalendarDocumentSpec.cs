@@ -20,7 +20,7 @@ public sealed class CalendarDocumentSpec
         from own in Gen.OneOf<string?>(null, "America/New_York", "UTC")
         from starts in Gen.OneOf("0 22 * * FRI", "H 1 * * *", "@at 2026-12-24T18:00:00Z").Array[0, 3]
         from minutes in Gen.Int[1, 44_640]
-        from labels in Gen.OneOf(Gen.Const((Blackout?)null), Gen.Const((Blackout?)Blackout.OfAll), Gen.Const((Blackout?)new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "é"))))
+        from labels in Gen.OneOf(Gen.Const((Blackout?)null), Gen.Const((Blackout?)Blackout.AllJobs), Gen.Const((Blackout?)new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "é"))))
         select new CalendarDefinition
         {
             Name = CalendarId.Of("c"),

@@ -16,12 +16,12 @@ public sealed class BulkPauseSpec
     [InlineData(8, null, false)]
     public void A_bulk_pause_replaces_only_a_shorter_pause(int? present, int? bulk, bool kept)
     {
-        var story = Story.Of("@manually");
-        story.Ask(new JobCommand.Pause(story.Job.Name, "destroys data") { Until = At(present) });
+        var story = Story.Create("@manually");
+        story.Send(new JobCommand.Pause(story.Job.Name, "destroys data") { Until = At(present) });
 
         var proposal = Proposal.Pause([View(story.Job)], "maintenance", "", At(bulk));
         // The scheduler decides again, because the job may have been paused after the forecast.
-        var reply = story.Ask(new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true });
+        var reply = story.Send(new JobCommand.Pause(story.Job.Name, "maintenance") { Until = At(bulk), OnlyExtends = true });
 
         Assert.Equal((kept, kept), (proposal.Steps.IsEmpty, reply is JobReply.Refused));
         Assert.Equal(kept, proposal.LeftOut is [{ Thing: "j" } remark] && remark.Text.Contains("destroys data", StringComparison.Ordinal));
@@ -31,10 +31,10 @@ public sealed class BulkPauseSpec
     [Fact]
     public void A_pause_of_one_job_may_still_be_shortened()
     {
-        var story = Story.Of("@manually");
+        var story = Story.Create("@manually");
         story.Pause();
 
-        story.Ask(new JobCommand.Pause(story.Job.Name, "") { Until = At(8) });
+        story.Send(new JobCommand.Pause(story.Job.Name, "") { Until = At(8) });
 
         Assert.Equal(At(8), story.Job.Pause!.Until);
     }
@@ -42,10 +42,10 @@ public sealed class BulkPauseSpec
     [Fact]
     public void A_cluster_pause_still_applies_after_a_shorter_bulk_pause_ends()
     {
-        var story = Story.Of("@manually");
-        story.Follow(PauseRules.None.With(new PauseRule(null, "moving", "", Story.Noon, null)));
+        var story = Story.Create("@manually");
+        story.SetPauseRules(PauseRules.None.With(new PauseRule(null, "moving", "", Story.Noon, null)));
 
-        Assert.IsType<JobReply.Accepted>(story.Ask(new JobCommand.Pause(story.Job.Name, "") { Until = At(8), OnlyExtends = true }));
+        Assert.IsType<JobReply.Accepted>(story.Send(new JobCommand.Pause(story.Job.Name, "") { Until = At(8), OnlyExtends = true }));
 
         Assert.Equal(PauseRule.AllJobs, story.At(9).Plan().Job.Pause?.Rule);
     }

@@ -9,7 +9,7 @@ public sealed class ChangeHistorySpec
     private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Editor, []), Bob = new(CallerKind.Person, "bob", Role.Editor, []);
 
     private ChangeHistory history = new();
-    private DateTimeOffset now = Scene.Now;
+    private DateTimeOffset now = ForecastSamples.Now;
     private long stepIds;
 
     [Theory]
@@ -20,7 +20,7 @@ public sealed class ChangeHistorySpec
         Apply(Update("quiet", Bob));
         for (var i = 0; i < changes; i++) Apply(Update($"c{i}", Ada, bytes: bytes));
 
-        var kept = Ids(Ada);
+        var kept = ListChangeIds(Ada);
         Assert.Equal([.. Enumerable.Range(0, changes).Reverse().Take(kept.Count - 1).Select(i => $"c{i}"), "quiet"], kept);
         Assert.InRange(kept.Count, 2, Math.Min(changes - 1, ChangeHistory.MaxChanges));
         Assert.InRange(history.Bytes, 1, ChangeHistory.MaxBytes);
@@ -47,7 +47,7 @@ public sealed class ChangeHistorySpec
         Assert.Equal(("Delete 2 jobs", 2), (Find("a")!.Title, history.Save().Changes[0].Steps.Length));
 
         Apply(new ChangeUpdate(update.Header) { Withdrawn = [.. update.Steps.Select(step => step.Id)] });
-        Assert.Empty(Ids(Ada));
+        Assert.Empty(ListChangeIds(Ada));
     }
 
     [Fact]
@@ -99,8 +99,8 @@ public sealed class ChangeHistorySpec
         var limited = Ada with { Labels = [new JobLabel("team", "web")] };
         Apply(Update("wide", Ada), Update("narrow", limited), Update("narrow", Ada), Update("narrow", limited with { Subject = "other" }));
 
-        Assert.Equal(["narrow"], Ids(limited));
-        Assert.Empty(Ids(limited with { Role = Role.Operator }));
+        Assert.Equal(["narrow"], ListChangeIds(limited));
+        Assert.Empty(ListChangeIds(limited with { Role = Role.Operator }));
         Assert.Empty(history.Find(new FindChange(limited, "wide", WithSteps: true), now).Steps);
         Assert.Equal(1, Find("narrow")!.Items);
     }
@@ -114,7 +114,7 @@ public sealed class ChangeHistorySpec
         now -= TimeSpan.FromMilliseconds(500);
         Apply(Update("slow clock", Ada), delayed);
 
-        Assert.Equal(["slow clock", "fast clock", "delayed"], Ids(Ada));
+        Assert.Equal(["slow clock", "fast clock", "delayed"], ListChangeIds(Ada));
     }
 
     [Fact]
@@ -126,7 +126,7 @@ public sealed class ChangeHistorySpec
         Assert.Equal((true, false), (Find("before")!.PrecedesGap, Find("after")!.PrecedesGap));
 
         now += TimeSpan.FromSeconds(1);
-        Assert.Equal(["after"], Ids(Ada));
+        Assert.Equal(["after"], ListChangeIds(Ada));
         Apply();
         Assert.Single(history.Save().Changes);
     }
@@ -141,5 +141,5 @@ public sealed class ChangeHistorySpec
 
     private ChangeSummary? Find(string id) => history.Find(new FindChange(Ada, id), now).Changes.SingleOrDefault();
 
-    private List<string> Ids(Caller caller) => [.. history.List(new ListChanges(caller, int.MaxValue), now).Changes.Select(change => change.Header.Id)];
+    private List<string> ListChangeIds(Caller caller) => [.. history.List(new ListChanges(caller, int.MaxValue), now).Changes.Select(change => change.Header.Id)];
 }

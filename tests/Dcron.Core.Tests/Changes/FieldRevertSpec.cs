@@ -13,7 +13,7 @@ public sealed class FieldRevertSpec
     private const string Shell = "'work': {'kind': 'shell', 'command': ";
 
     // Each function sets one field: 0 is its default, and 1 and 2 are other values.
-    private static readonly Func<JobDefinition, int, JobDefinition>[] Fields =
+    private static readonly Func<JobDefinition, int, JobDefinition>[] FieldSetters =
     [
         (job, n) => job with { Description = n == 0 ? "" : $"text {n}" },
         (job, n) => job with { Labels = n == 0 ? job.Labels.Remove("a.b") : job.Labels.SetItem("a.b", $"{n}") },
@@ -46,7 +46,7 @@ public sealed class FieldRevertSpec
         Shell + "'a', 'stdin': '1'}", Shell + "'b', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", "work.command is kept")]
     public void Reverts_only_the_fields_that_were_not_edited_later(string before, string after, string present, string expected, string? conflict)
     {
-        var reversal = Item(Put(Job(before), Job(after))).Revert(Job(present));
+        var reversal = SingleChangedItem(Put(Job(before), Job(after))).Revert(Job(present));
 
         Assert.Equal(JobDocument.ToJson(Job(expected)), JobDocument.ToJson((reversal.Step as ChangeStep.Job)?.After ?? Job(present)));
         Assert.Equal(conflict is null, reversal.Conflict is null);
@@ -56,7 +56,7 @@ public sealed class FieldRevertSpec
     [Fact]
     public void Each_field_is_reverted_or_kept_independently()
     {
-        var values = Gen.Int[0, 2].Array[Fields.Length];
+        var values = Gen.Int[0, 2].Array[FieldSetters.Length];
         Gen.Select(values, values, values).Seeded().Sample(
             (before, after, present) =>
             {
@@ -64,7 +64,7 @@ public sealed class FieldRevertSpec
                 int[] expected = [.. present.Select((value, i) => value == after[i] ? before[i] : value)];
                 var hasConflict = present.Where((value, i) => before[i] != after[i] && value != before[i] && value != after[i]).Any();
 
-                var reversal = Item(Put(Job(before), Job(after))).Revert(Job(present));
+                var reversal = SingleChangedItem(Put(Job(before), Job(after))).Revert(Job(present));
 
                 Assert.Equal(Job(expected), (reversal.Step as ChangeStep.Job)?.After ?? Job(present));
                 Assert.Equal(hasConflict, reversal.Conflict is not null);
@@ -74,13 +74,13 @@ public sealed class FieldRevertSpec
 
     [Fact]
     public void Reverting_any_sequence_of_commands_restores_the_initial_state() =>
-        Gen.Int[0, 2].Array[Fields.Length].Select(Job).Null().Array[2, 6].Seeded().Sample(
+        Gen.Int[0, 2].Array[FieldSetters.Length].Select(Job).Null().Array[2, 6].Seeded().Sample(
             states =>
             {
                 var steps = states.Zip(states.Skip(1), (before, after) => after is null ? Delete(before) : Put(before, after)).SelectMany(one => one).ToList();
                 if (steps.Count == 0) return;
 
-                var reversal = Item(steps).Revert(states[^1]);
+                var reversal = SingleChangedItem(steps).Revert(states[^1]);
 
                 Assert.Null(reversal.Conflict);
                 Assert.Equal(states[0], reversal.Step is ChangeStep.Job step ? step.After : states[^1]);
@@ -93,7 +93,7 @@ public sealed class FieldRevertSpec
         var (first, second, third) = (Secret("one"), Secret("two"), Secret("three"));
 
         Assert.DoesNotContain("hush", Put(null, first)[0].Data + Put(first, first with { Priority = 1 })[0].Data);
-        Assert.Equal("a later edit of work.environment.KEY is kept", Item(Put(first, second)).Revert(third).Conflict);
+        Assert.Equal("a later edit of work.environment.KEY is kept", SingleChangedItem(Put(first, second)).Revert(third).Conflict);
 
         static JobDefinition Secret(string value) => Job(Shell + $"'a', 'environment': {{'KEY': 'hush {value}'}}}}");
     }
@@ -103,9 +103,9 @@ public sealed class FieldRevertSpec
     {
         var (job, other) = (Job(""), Job("'priority': 1"));
 
-        Assert.Equal(new Reversal(null, "it was edited later, so it is not deleted; undo that edit first"), Item(Put(null, job)).Revert(other));
-        Assert.Equal(new Reversal(null, "another job with this name now exists"), Item(Delete(job)).Revert(other));
-        Assert.Equal(new Reversal(null, "it has been deleted"), Item(Put(job, other)).Revert((JobDefinition?)null));
+        Assert.Equal(new Reversal(null, "it was edited later, so it is not deleted; undo that edit first"), SingleChangedItem(Put(null, job)).Revert(other));
+        Assert.Equal(new Reversal(null, "another job with this name now exists"), SingleChangedItem(Delete(job)).Revert(other));
+        Assert.Equal(new Reversal(null, "it has been deleted"), SingleChangedItem(Put(job, other)).Revert((JobDefinition?)null));
     }
 
     [Theory]
@@ -117,21 +117,21 @@ public sealed class FieldRevertSpec
     {
         var (read, put) = (View(Job("")), new JobCommand.Put(Job("'priority': 1")));
 
-        var steps = RecordedStep.Actual(put, read, RecordedStep.Expected(put, read), new JobReply.Accepted(change, revision, []));
+        var steps = RecordedStep.GetActualSteps(put, read, RecordedStep.PredictSteps(put, read), new JobReply.Accepted(change, revision, []));
 
         Assert.Equal(recorded, steps.SingleOrDefault()?.Action);
     }
 
-    private static ChangedItem Item(IEnumerable<RecordedStep> steps) => Assert.Single(ChangedItem.Of(steps));
+    private static ChangedItem SingleChangedItem(IEnumerable<RecordedStep> steps) => Assert.Single(ChangedItem.FromSteps(steps));
 
     private static IReadOnlyList<RecordedStep> Put(JobDefinition? before, JobDefinition after) =>
-        RecordedStep.Expected(new JobCommand.Put(after), View(before));
+        RecordedStep.PredictSteps(new JobCommand.Put(after), View(before));
 
-    private static IReadOnlyList<RecordedStep> Delete(JobDefinition? job) => RecordedStep.Expected(new JobCommand.Delete(JobId.Of("j")), View(job));
+    private static IReadOnlyList<RecordedStep> Delete(JobDefinition? job) => RecordedStep.PredictSteps(new JobCommand.Delete(JobId.Of("j")), View(job));
 
-    private static JobView? View(JobDefinition? job) => job is null ? null : new JobView(job, 1, Scene.Now, Scene.Now, null, Scene.Now, [], [], []);
+    private static JobView? View(JobDefinition? job) => job is null ? null : new JobView(job, 1, ForecastSamples.Now, ForecastSamples.Now, null, ForecastSamples.Now, [], [], []);
 
-    private static JobDefinition Job(int[] values) => values.Index().Aggregate(Job(""), (job, one) => Fields[one.Index](job, one.Item));
+    private static JobDefinition Job(int[] values) => values.Index().Aggregate(Job(""), (job, one) => FieldSetters[one.Index](job, one.Item));
 
     private static JobDefinition Job(string members)
     {
@@ -141,7 +141,7 @@ public sealed class FieldRevertSpec
             members.Contains("'schedule'") || members.Contains("'after'") ? "" : "'schedule': '0 3 * * *'",
             members.Contains("'work'") ? "" : "'work': {'kind': 'noop'}",
         ];
-        var document = Scene.Json(string.Join(", ", all.Where(member => member.Length > 0)));
+        var document = ForecastSamples.Json(string.Join(", ", all.Where(member => member.Length > 0)));
         Assert.True(JobDocument.TryRead(document, JobId.Of("j"), out var job, out var problems), string.Join('\n', problems));
         return job;
     }

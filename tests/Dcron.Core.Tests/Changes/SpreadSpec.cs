@@ -1,13 +1,13 @@
 using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using static Dcron.Core.Tests.Changes.Scene;
+using static Dcron.Core.Tests.Changes.ForecastSamples;
 
 namespace Dcron.Core.Tests.Changes;
 
 public sealed class SpreadSpec
 {
-    private static readonly DateTimeOffset Two = new(2026, 11, 25, 2, 0, 0, TimeSpan.Zero);
+    private static readonly DateTimeOffset TwoAm = new(2026, 11, 25, 2, 0, 0, TimeSpan.Zero);
 
     [Theory]
     [InlineData("0 2 * * *", "", 2, 0, 50)]
@@ -15,15 +15,15 @@ public sealed class SpreadSpec
     [InlineData("30 7 * * *", "'timezone': 'Asia/Kolkata'", 4, 30, 59)]
     public void Spreads_jobs_over_the_hour_by_duration_and_predicts_the_load(string schedule, string zone, int peak, int first, int last)
     {
-        JobView[] jobs = [.. Enumerable.Range(0, 12).Select(i => Taking(10, Job($"j{i}", schedule, zone)))];
+        JobView[] jobs = [.. Enumerable.Range(0, 12).Select(i => WithDuration(10, Job($"j{i}", schedule, zone)))];
 
-        var spread = Of(jobs, Two);
+        var spread = PlanSpread(jobs, TwoAm);
 
-        Assert.Equal((12, 12, 0, 0), (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.Unknown));
+        Assert.Equal((12, 12, 0, 0), (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.JobsWithoutDuration));
         Assert.InRange(spread.PeakAfter, 2, peak);
-        var moved = With(jobs).After(spread.Proposal.Steps).Jobs;
+        var moved = ClusterWith(jobs).WithStepsApplied(spread.Proposal.Steps).Jobs;
         Assert.All(moved.Values, job => Assert.InRange(int.Parse(job.Definition.Schedule.Text.Replace("@hourly", "0").Split(' ')[0]), first, last));
-        var again = Of([.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })], Two);
+        var again = PlanSpread([.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })], TwoAm);
         Assert.Equal(spread.After.ToList(), again.Before.ToList());
         Assert.Empty(again.Proposal.Steps);
     }
@@ -31,38 +31,38 @@ public sealed class SpreadSpec
     [Fact]
     public void Plans_around_immovable_jobs_and_lists_them()
     {
-        var spread = Of(
+        var spread = PlanSpread(
             [
-                Taking(20, Job("left", "0 2 * * *")), Job("root", "0 2 * * *"), Job("right", "after root"), Job("both", "after left right"),
+                WithDuration(20, Job("left", "0 2 * * *")), Job("root", "0 2 * * *"), Job("right", "after root"), Job("both", "after left right"),
                 Job("often", "@every 1s"), Job("jittered", "0 2 * * *", "'jitter': '10s'"), Job("theirs", "0 2 * * *"), Job("free", "0 2 * * *"),
             ],
-            Two);
+            TwoAm);
 
         var step = Assert.IsType<ChangeStep.Job>(Assert.Single(spread.Proposal.Steps));
-        Assert.Equal(("free", "20 2 * * *", 5), (step.Thing, step.After!.Schedule.Text, spread.Unknown));
+        Assert.Equal(("free", "20 2 * * *", 5), (step.Subject, step.After!.Schedule.Text, spread.JobsWithoutDuration));
         Assert.Equal(["left", "root", "often", "jittered"], spread.Proposal.LeftOut.Select(remark => remark.Thing));
     }
 
     [Fact]
     public void A_plan_becomes_invalid_once_one_of_its_jobs_has_been_due()
     {
-        var spread = Of([Job("a", "0 2,3 * * *"), Job("b", "0 2,3 * * *")], Two);
+        var spread = PlanSpread([Job("a", "0 2,3 * * *"), Job("b", "0 2,3 * * *")], TwoAm);
 
-        Assert.Null(spread.WhyNotAt(Two.AddSeconds(-1)));
-        Assert.Contains("would run twice", spread.WhyNotAt(Two.AddSeconds(1)), StringComparison.Ordinal);
+        Assert.Null(spread.WhyStale(TwoAm.AddSeconds(-1)));
+        Assert.Contains("would run twice", spread.WhyStale(TwoAm.AddSeconds(1)), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Does_not_move_a_job_that_would_then_run_twice()
     {
-        var spread = Of([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], Two.AddHours(10));
+        var spread = PlanSpread([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], TwoAm.AddHours(10));
 
         Assert.Empty(spread.Proposal.Steps);
         Assert.Contains("would run twice", spread.Proposal.LeftOut[0].Text, StringComparison.Ordinal);
     }
 
-    private static Spread Of(JobView[] jobs, DateTimeOffset hour) => Spread.Of(With(jobs), jobs, job => job.Name.Value != "theirs", hour, Now);
+    private static Spread PlanSpread(JobView[] jobs, DateTimeOffset hour) => Spread.Compute(ClusterWith(jobs), jobs, job => job.Name.Value != "theirs", hour, Now);
 
-    private static JobView Taking(int minutes, JobView job) =>
+    private static JobView WithDuration(int minutes, JobView job) =>
         job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, Now.AddMinutes(-minutes)), Outcome.Succeeded, "", Now)] };
 }

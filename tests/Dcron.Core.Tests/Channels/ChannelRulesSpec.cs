@@ -26,7 +26,7 @@ public sealed class ChannelRulesSpec
     [InlineData(Mail, "type=email", null, "smtp.password smtp.user")]
     public void An_omitted_credential_is_kept_only_for_the_same_destination(string stored, string given, string? merged, string refused)
     {
-        var (channel, problems) = (Sealed(stored), new List<Problem>());
+        var (channel, problems) = (EncryptedChannel(stored), new List<Problem>());
 
         var values = ChannelRules.Merge(channel, ChannelKey.Open(channel, [Key]), Values(given), problems);
 
@@ -37,7 +37,7 @@ public sealed class ChannelRulesSpec
     [Fact]
     public void Credentials_decrypt_only_with_the_same_key_channel_and_server()
     {
-        var channel = Sealed(Mail);
+        var channel = EncryptedChannel(Mail);
         var flipped = Convert.FromBase64String(channel.Ciphertext);
         flipped[^1] ^= 1;
 
@@ -55,12 +55,12 @@ public sealed class ChannelRulesSpec
     [Fact]
     public void A_change_that_is_based_on_an_earlier_revision_is_refused()
     {
-        var channels = ChannelRules.Decide([], new ChannelCommand.Put(Sealed(Hook), []), version: 5).Entry.ApplyTo([]);
+        var channels = ChannelRules.Decide([], new ChannelCommand.Put(EncryptedChannel(Hook), []), version: 5).Entry.ApplyTo([]);
 
-        Assert.Contains("another request", ChannelRules.Decide(channels, new ChannelCommand.Put(Sealed(Mail), []), 6).Refusal);
-        Assert.Equal(6, ChannelRules.Decide(channels, new ChannelCommand.Put(Sealed(Mail) with { Revision = 5 }, []), 6).Entry.Saved[0].Revision);
+        Assert.Contains("another request", ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail), []), 6).Refusal);
+        Assert.Equal(6, ChannelRules.Decide(channels, new ChannelCommand.Put(EncryptedChannel(Mail) with { Revision = 5 }, []), 6).Entry.Saved[0].Revision);
         Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Put(channels[0], []), 6).Entry.IsEmpty);
-        Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Restore([Sealed(Mail)]), 6).Entry.IsEmpty);
+        Assert.True(ChannelRules.Decide(channels, new ChannelCommand.Restore([EncryptedChannel(Mail)]), 6).Entry.IsEmpty);
     }
 
     [Fact]
@@ -72,8 +72,8 @@ public sealed class ChannelRulesSpec
         ChannelRules.Merge(null, ChannelField.NoValues, Values("type=http body=" + new string('x', ChannelRules.MaxBytes)), problems);
 
         Assert.Contains("8192 bytes", Assert.Single(problems).Message);
-        Assert.Contains("at most 200", ChannelRules.Decide(full, new ChannelCommand.Put(Sealed(Hook), []), 1).Refusal);
-        Assert.Equal("", ChannelRules.Decide(full, new ChannelCommand.Put(Sealed(Hook) with { Name = "c1" }, []), 1).Refusal);
+        Assert.Contains("at most 200", ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook), []), 1).Refusal);
+        Assert.Equal("", ChannelRules.Decide(full, new ChannelCommand.Put(EncryptedChannel(Hook) with { Name = "c1" }, []), 1).Refusal);
     }
 
     [Fact]
@@ -93,7 +93,7 @@ public sealed class ChannelRulesSpec
     private static ImmutableSortedDictionary<string, string> Values(string pairs) =>
         ChannelField.NoValues.AddRange(pairs.Split(' ').Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(pair[0], pair[1])));
 
-    private static ManagedChannel Sealed(string pairs)
+    private static ManagedChannel EncryptedChannel(string pairs)
     {
         var settings = Values(pairs).RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
         return Key.Seal(new ManagedChannel("a", settings), Values(pairs).RemoveRange(settings.Keys));

@@ -8,17 +8,17 @@ namespace Dcron.Core.Tests.Crontabs;
 /// <summary>One watched crontab that a test reads again after each edit.</summary>
 internal sealed class EditedCrontab(WatchedFile? file = null)
 {
-    public static readonly WatchedFile OfAlice = new("/var/spool/cron/crontabs/alice", "web1") { Account = "alice" };
-    public static readonly WatchedFile OfSystem = new("/etc/cron.d/alice", "web1") { IsRoots = true };
-    public static readonly WatchedFile Standalone = OfAlice with { IsRoots = true, IsStandalone = true };
+    public static readonly WatchedFile AliceFile = new("/var/spool/cron/crontabs/alice", "web1") { Account = "alice" };
+    public static readonly WatchedFile SystemFile = new("/etc/cron.d/alice", "web1") { IsOwnedByRoot = true };
+    public static readonly WatchedFile Standalone = AliceFile with { IsOwnedByRoot = true, IsStandalone = true };
 
-    private WatchedMemory memory = WatchedMemory.None;
+    private WatchedFileState memory = WatchedFileState.None;
 
-    public WatchedReading Read(string text) => Read(Encoding.UTF8.GetBytes(text));
+    public WatchedParseResult Read(string text) => Read(Encoding.UTF8.GetBytes(text));
 
-    public WatchedReading Read(byte[] content)
+    public WatchedParseResult Read(byte[] content)
     {
-        var reading = CrontabReader.ReadWatched(content, file ?? OfAlice, memory, user => user is "root" or "alice");
+        var reading = CrontabReader.ReadWatched(content, file ?? AliceFile, memory, user => user is "root" or "alice");
         memory = reading.Memory;
         return reading;
     }

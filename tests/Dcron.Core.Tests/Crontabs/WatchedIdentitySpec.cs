@@ -58,14 +58,14 @@ public sealed class WatchedIdentitySpec
         crontab.Read("@daily a 2\n@daily b\n");
         crontab.Read("@dayly a 2\n@daily b\n");
 
-        Assert.Equal(name, Assert.Single(crontab.Read("@dayly a 2\n").Memory.Lines).NameIn(EditedCrontab.OfAlice).Value);
+        Assert.Equal(name, Assert.Single(crontab.Read("@dayly a 2\n").Memory.Lines).GetJobName(EditedCrontab.AliceFile).Value);
         Assert.Equal([name], crontab.Names("@hourly a 2"));
     }
 
     [Fact]
     public void A_once_line_has_the_same_identity_on_every_node()
     {
-        var other = new EditedCrontab(EditedCrontab.OfAlice with { Node = "web2", Path = "/srv/alice" });
+        var other = new EditedCrontab(EditedCrontab.AliceFile with { Node = "web2", Path = "/srv/alice" });
         other.Read($"{Once}H 0~23 * * * a old\n");
 
         var (here, there) = (crontab.Job($"{Once}H 0~23 * * * a%one"), other.Job($"A=1\n{Once}H\t0~23 * * *  a%two"));
@@ -77,9 +77,9 @@ public sealed class WatchedIdentitySpec
     [Fact]
     public void Once_lines_differ_by_group_file_name_account_and_author()
     {
-        var file = EditedCrontab.OfAlice;
+        var file = EditedCrontab.AliceFile;
         var users = new[] { file, file with { Group = "staging" }, file with { Path = "/bob" }, file with { Account = "bob" } };
-        var byRoot = new EditedCrontab(EditedCrontab.OfSystem).Job($"{Once}@daily alice a").Name;
+        var byRoot = new EditedCrontab(EditedCrontab.SystemFile).Job($"{Once}@daily alice a").Name;
         Assert.Distinct(users.Select(each => new EditedCrontab(each).Job($"{Once}@daily a").Name).Append(byRoot));
     }
 

@@ -14,7 +14,7 @@ public sealed class WatchedReadingSpec
     [Fact]
     public void A_line_gets_the_variables_above_it_without_sending_them_to_the_cluster()
     {
-        var file = EditedCrontab.OfSystem with { TimeZone = "Europe/Berlin", Pam = true, Sendmail = "/sendmail" };
+        var file = EditedCrontab.SystemFile with { TimeZone = "Europe/Berlin", Pam = true, Sendmail = "/sendmail" };
         var reading = new EditedCrontab(file).Read("MAILTO=\"\"\nTZ=Asia/Tokyo\nSHELL=/bin/bash\nHOME=/srv\n0 3 * * * alice -ns -q cat%hunter2\nLATE=1\n");
 
         var line = Assert.Single(reading.Lines);
@@ -24,13 +24,13 @@ public sealed class WatchedReadingSpec
         Assert.True(work is { Command: "cat", Stdin: "hunter2\n", User: "alice", Shell: "/bin/bash", WorkingDirectory: "/srv", Pam: true });
         Assert.True(line.Job is { Schedule.TimeZone: "Europe/Berlin", Overlap: OverlapPolicy.Skip, Misfire.Policy: CatchUp.Skip, Crontab.Line: 5 });
         Assert.True(line.Launch is { Sendmail: "/sendmail", MailsOnlyFailures: true, MayUseSecrets: true, InheritsEnvironment: false });
-        Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.Declared));
+        Assert.DoesNotMatch("hunter2|Tokyo", JobDocument.ToJson(line.DeclaredJob));
     }
 
     [Fact]
     public void Like_cronie_opens_no_PAM_session_for_root_in_a_system_crontab()
     {
-        var reading = new EditedCrontab(EditedCrontab.OfSystem with { Pam = true, Flavor = CronFlavor.Cronie }).Read("@daily root a\n@daily alice b\n");
+        var reading = new EditedCrontab(EditedCrontab.SystemFile with { Pam = true, Flavor = CronFlavor.Cronie }).Read("@daily root a\n@daily alice b\n");
 
         Assert.Equal([false, true], reading.Lines.Select(line => ((ShellWork)line.Job.Work).Pam));
     }
@@ -108,7 +108,7 @@ public sealed class WatchedReadingSpec
     public void Directives_apply_to_the_next_line_when_watched_and_when_imported()
     {
         const string text = "# dcron: name=report, timeout=10m\n# why\n#dcron:retries=2 overlap=queue once label=team=\"a b\"\n@daily root a\n@daily root b\n";
-        var watched = new EditedCrontab(EditedCrontab.OfSystem).Read(text).Lines;
+        var watched = new EditedCrontab(EditedCrontab.SystemFile).Read(text).Lines;
         var imported = CrontabReader.Read(text, new CrontabOptions()).Jobs;
 
         foreach (var (first, second) in new[] { (watched[0].Job, watched[1].Job), (imported[0].Definition, imported[1].Definition) })
@@ -163,14 +163,14 @@ public sealed class WatchedReadingSpec
     [InlineData("# dcron: label=team=billing; once", "label=team=billing once")]
     [InlineData("# dcron: label=a='x, y' label=b=#1", "label=a=\"x, y\" label=b=\"#1\"")]
     [InlineData("# dcron runs this once a day", "retries=0")]
-    public void Accepts_common_spelling_variants_of_directives(string comment, string meant)
+    public void Accepts_common_spelling_variants_of_directives(string comment, string canonical)
     {
-        var reading = new EditedCrontab(EditedCrontab.OfSystem).Read($"{comment}\n@daily root a\n");
+        var reading = new EditedCrontab(EditedCrontab.SystemFile).Read($"{comment}\n@daily root a\n");
 
         Assert.Empty(reading.Notes);
-        Assert.Equal(Shown(new EditedCrontab(EditedCrontab.OfSystem).Job($"# dcron: {meant}\n@daily root a")), Shown(Assert.Single(reading.Lines).Job));
+        Assert.Equal(Describe(new EditedCrontab(EditedCrontab.SystemFile).Job($"# dcron: {canonical}\n@daily root a")), Describe(Assert.Single(reading.Lines).Job));
 
-        static string Shown(JobDefinition job) => $"{job.IsLocal} {job.Timeout} {job.Retry} {job.Overlap} {string.Join(' ', job.Labels)}";
+        static string Describe(JobDefinition job) => $"{job.IsLocal} {job.Timeout} {job.Retry} {job.Overlap} {string.Join(' ', job.Labels)}";
     }
 
     [Fact]
@@ -196,7 +196,7 @@ public sealed class WatchedReadingSpec
         ];
         const string noise = " \t\r\0\u001b\u0085*/-,~#%\\\"'=|@0Hé";
         var (random, jobs) = (new Random(28), 0);
-        EditedCrontab[] files = [crontab, new(EditedCrontab.OfSystem with { Pam = true }), new(EditedCrontab.Standalone)];
+        EditedCrontab[] files = [crontab, new(EditedCrontab.SystemFile with { Pam = true }), new(EditedCrontab.Standalone)];
         for (var round = 0; round < 1000; round++)
         {
             var text = (string.Join('\n', random.GetItems(samples, 6)) + "\n").ToCharArray();
@@ -205,7 +205,7 @@ public sealed class WatchedReadingSpec
 
             Assert.Distinct(lines.Select(line => line.Job.Name));
             Assert.Equal(lines.AsEnumerable(), files[round % 3].Read(new string(text)).Lines);
-            foreach (var job in lines.Select(line => line.Declared))
+            foreach (var job in lines.Select(line => line.DeclaredJob))
             {
                 Assert.True(WatchedNames.IsValid(job));
                 Assert.True(JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out var read, out _));
@@ -225,7 +225,7 @@ public sealed class WatchedReadingSpec
         (string Account, int Count)[] sizes = [("a", 1001), ("b", 1000), ("small", 5), ("root", 800)];
         var files = sizes.Select(size =>
         {
-            var file = new WatchedFile($"/spool/{size.Account}", "web1") { Account = size.Account, IsRoots = size.Account == "root" };
+            var file = new WatchedFile($"/spool/{size.Account}", "web1") { Account = size.Account, IsOwnedByRoot = size.Account == "root" };
             return (file, new EditedCrontab(file).Read(string.Concat(Enumerable.Repeat($"@daily {new string('x', commandLength)}\n", size.Count))).Lines);
         }).ToList();
         var problems = new List<string>();

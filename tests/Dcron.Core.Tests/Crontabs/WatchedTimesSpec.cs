@@ -4,7 +4,7 @@ namespace Dcron.Core.Tests.Crontabs;
 
 public sealed class WatchedTimesSpec
 {
-    private readonly EditedCrontab crontab = new(EditedCrontab.OfAlice with { TimeZone = "Europe/Berlin" });
+    private readonly EditedCrontab crontab = new(EditedCrontab.AliceFile with { TimeZone = "Europe/Berlin" });
 
     [Theory]
     [InlineData("0 4 13 * 5", "0 4 13 * * | 0 4 * * 5", 0)]

@@ -21,7 +21,7 @@ public sealed class ExclusionsSpec
     {
         var calendar = new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)], Weekly = [DayOfWeek.Saturday], Yearly = [new YearlyDate(1, 1)] };
 
-        Assert.Equal(reason, Bound(calendar).WhyExcluded(At(instant)));
+        Assert.Equal(reason, JobWithCalendar(calendar).WhyExcluded(At(instant)));
     }
 
     [Theory]
@@ -31,7 +31,7 @@ public sealed class ExclusionsSpec
     [InlineData("America/New_York", "Europe/Berlin", "2026-12-24T23:00:00Z", "2026-12-25T22:59:59Z")]
     public void Days_use_the_time_zone_of_the_calendar_or_else_the_job(string? job, string? calendar, string first, string last)
     {
-        var bound = Bound(new CalendarDefinition { Name = Name, TimeZone = calendar, Dates = [new DateOnly(2026, 12, 25)] }, zone: job);
+        var bound = JobWithCalendar(new CalendarDefinition { Name = Name, TimeZone = calendar, Dates = [new DateOnly(2026, 12, 25)] }, zone: job);
 
         Assert.NotNull(bound.WhyExcluded(At(first)));
         Assert.NotNull(bound.WhyExcluded(At(last)));
@@ -42,7 +42,7 @@ public sealed class ExclusionsSpec
     [Fact]
     public void A_window_excludes_times_from_its_start_for_its_duration()
     {
-        var bound = Bound(new CalendarDefinition { Name = Name, Windows = [Window("0 22 * * FRI", "2h", "Europe/Berlin")] });
+        var bound = JobWithCalendar(new CalendarDefinition { Name = Name, Windows = [Window("0 22 * * FRI", "2h", "Europe/Berlin")] });
 
         Assert.Null(bound.WhyExcluded(At("2026-03-06T20:59:59Z")));
         Assert.Equal("calendar 'c': its window from 2026-03-06T21:00:00Z, 2h long", bound.WhyExcluded(At("2026-03-06T21:00:00Z")));
@@ -59,7 +59,7 @@ public sealed class ExclusionsSpec
         Gen.Select(zones, zones, day.Array[0, 6], windows.Array[0, 2], Gen.Int[1, 400], day, Gen.Int[0, 86_399]).Seeded().Sample((job, zone, dates, starts, minutes, on, second) =>
         {
             var calendar = new CalendarDefinition { Name = Name, TimeZone = zone, Dates = [.. dates, on], Windows = [.. starts.Select(s => Window(s, $"{minutes}m", zone))] };
-            var bound = Bound(calendar, zone: job);
+            var bound = JobWithCalendar(calendar, zone: job);
             var instant = new DateTimeOffset(on.ToDateTime(default), TimeSpan.Zero).AddSeconds(second);
 
             var (reason, until) = bound.ExclusionAt(instant);
@@ -73,33 +73,33 @@ public sealed class ExclusionsSpec
     [Fact]
     public void A_blackout_applies_to_jobs_that_do_not_reference_it()
     {
-        var freeze = new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)], Blackout = Blackout.OfAll };
+        var freeze = new CalendarDefinition { Name = Name, Dates = [new DateOnly(2026, 12, 25)], Blackout = Blackout.AllJobs };
         var due = At("2026-12-25T11:00:00Z");
-        var known = CalendarCatalogue.Of(1, [freeze]);
-        var billing = CalendarCatalogue.Of(1, [freeze with { Blackout = new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "billing")) }]);
+        var known = CalendarCatalogue.Create(1, [freeze]);
+        var billing = CalendarCatalogue.Create(1, [freeze with { Blackout = new Blackout(ImmutableSortedDictionary<string, string>.Empty.Add("team", "billing")) }]);
         var job = Sample.Job("0 * * * *");
         var labelled = job with { Labels = job.Labels.Add("team", "billing").Add("tier", "1") };
 
-        Assert.Equal("blackout 'c': 2026-12-25", job.Bind(known).WhyExcluded(due));
-        Assert.Null((job with { IgnoreBlackouts = true }).Bind(known).WhyExcluded(due));
-        Assert.NotNull((job with { IgnoreBlackouts = true, Calendars = [Name] }).Bind(known).WhyExcluded(due));
-        Assert.Null(job.Bind(billing).WhyExcluded(due));
-        Assert.NotNull(labelled.Bind(billing).WhyExcluded(due));
+        Assert.Equal("blackout 'c': 2026-12-25", job.BindCalendars(known).WhyExcluded(due));
+        Assert.Null((job with { IgnoreBlackouts = true }).BindCalendars(known).WhyExcluded(due));
+        Assert.NotNull((job with { IgnoreBlackouts = true, Calendars = [Name] }).BindCalendars(known).WhyExcluded(due));
+        Assert.Null(job.BindCalendars(billing).WhyExcluded(due));
+        Assert.NotNull(labelled.BindCalendars(billing).WhyExcluded(due));
     }
 
     [Fact]
     public void Bound_calendars_do_not_affect_the_equality_of_definitions()
     {
         var job = Sample.Job("0 * * * *") with { Calendars = [Name] };
-        var bound = job.Bind(CalendarCatalogue.Of(1, [new CalendarDefinition { Name = Name, Weekly = [DayOfWeek.Sunday] }]));
+        var bound = job.BindCalendars(CalendarCatalogue.Create(1, [new CalendarDefinition { Name = Name, Weekly = [DayOfWeek.Sunday] }]));
 
         Assert.Equal(job, bound);
-        Assert.Same(bound, bound.Bind(CalendarCatalogue.Of(2, [new CalendarDefinition { Name = Name, Weekly = [DayOfWeek.Sunday] }])));
-        Assert.Empty(bound.Bind(CalendarCatalogue.Empty).Applied);
+        Assert.Same(bound, bound.BindCalendars(CalendarCatalogue.Create(2, [new CalendarDefinition { Name = Name, Weekly = [DayOfWeek.Sunday] }])));
+        Assert.Empty(bound.BindCalendars(CalendarCatalogue.Empty).AppliedCalendars);
     }
 
-    private static JobDefinition Bound(CalendarDefinition calendar, string? zone = null) =>
-        (Sample.Job("0 * * * *", zone) with { Calendars = [calendar.Name] }).Bind(CalendarCatalogue.Of(1, [calendar]));
+    private static JobDefinition JobWithCalendar(CalendarDefinition calendar, string? zone = null) =>
+        (Sample.Job("0 * * * *", zone) with { Calendars = [calendar.Name] }).BindCalendars(CalendarCatalogue.Create(1, [calendar]));
 
     private static CalendarWindow Window(string start, string duration, string? zone = null) =>
         new(ScheduleParser.Parse(start, zone, JobId.Of("c")), DurationText.Parse(duration));

@@ -32,11 +32,11 @@ public sealed class InputsSpec
     [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty when kind is secret")]
     [InlineData("""{"name": "a"}""", "inputs[0].default: is required because automatic runs cannot prompt", "@daily")]
     [InlineData("""{"name": "a"}""", "inputs: are passed as environment variables", "@manually", """{"kind": "noop"}""")]
-    public void Rejects_an_invalid_input_declaration(string inputs, string told, string schedule = "@manually", string? work = null)
+    public void Rejects_an_invalid_input_declaration(string inputs, string error, string schedule = "@manually", string? work = null)
     {
         JobDocument.TryRead(JsonElement.Parse(Document(inputs, schedule, work)), null, out _, out var problems);
 
-        Assert.StartsWith(told, Assert.Single(problems).ToString());
+        Assert.StartsWith(error, Assert.Single(problems).ToString());
     }
 
     [Theory]
@@ -50,18 +50,18 @@ public sealed class InputsSpec
     [InlineData("""{"note": "${secret:db}"}""", "'note' must not name a secret")]
     public void Rejects_a_run_with_invalid_input_values(string inputs, string told)
     {
-        var story = Story.Of(Job);
+        var story = Story.Create(Job);
 
-        Assert.Contains(told, Assert.IsType<JobReply.Refused>(story.Ask(Run($$"""{"inputs": {{inputs}} }"""))).Reason);
+        Assert.Contains(told, Assert.IsType<JobReply.Refused>(story.Send(ParseRunCommand($$"""{"inputs": {{inputs}} }"""))).Reason);
         Assert.Empty(story.Planned);
     }
 
     [Fact]
     public void Passes_values_and_defaults_as_variables_without_changing_the_command()
     {
-        var story = Story.Of(Job);
+        var story = Story.Create(Job);
 
-        story.Ask(Run("""{"inputs": {"day": "2027-01-31", "most": "-0.5", "note": "$(date); \"x\""}}"""));
+        story.Send(ParseRunCommand("""{"inputs": {"day": "2027-01-31", "most": "-0.5", "note": "$(date); \"x\""}}"""));
 
         var work = (ShellWork)Assert.Single(story.Planned).Overrides!.Apply(Job.WorkToRun);
         Assert.Equal(["2027-01-31", "true", "out", "-0.5", "$(date); \"x\"", "eu"], work.Environment.Values);
@@ -71,28 +71,28 @@ public sealed class InputsSpec
     [Fact]
     public void A_new_default_revokes_armed_attempts_but_a_new_description_does_not()
     {
-        Assert.False(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) }));
-        Assert.True(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }) }));
+        Assert.False(Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) }));
+        Assert.True(Job.HasSameLaunches(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }) }));
     }
 
     [Theory]
     [InlineData("""{"inputs": {"path": "x"}}""", Right.Operate)]
     [InlineData("""{"inputs": {"a": "x"}, "environment": {"PATH": "x"}}""", Right.Edit)]
     [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
-    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) => Assert.Equal(right, RequiredRights.For(Run(body)));
+    public void Inputs_need_the_operate_right_and_other_overrides_the_edit_right(string body, Right right) => Assert.Equal(right, RequiredRights.For(ParseRunCommand(body)));
 
     [Fact]
     public void Accepts_JSON_booleans_and_numbers_as_inputs_but_not_as_variables()
     {
         Assert.Equal(
-            Run("""{"inputs": {"a": "true", "b": "false", "most": "2.5"}}""").Overrides.Environment,
-            Run("""{"inputs": {"a": true, "b": false, "most": 2.5}}""").Overrides.Environment);
+            ParseRunCommand("""{"inputs": {"a": "true", "b": "false", "most": "2.5"}}""").Overrides.Environment,
+            ParseRunCommand("""{"inputs": {"a": true, "b": false, "most": 2.5}}""").Overrides.Environment);
 
         RunDocument.Read(JsonElement.Parse("""{"environment": {"A": true}, "inputs": {"a": [true]}}"""), out var problems);
         Assert.Equal(["environment.A", "inputs.a"], problems.Select(problem => problem.Field));
     }
 
-    private static JobCommand.Run Run(string body)
+    private static JobCommand.Run ParseRunCommand(string body)
     {
         var read = RunDocument.Read(JsonElement.Parse(body), out var problems);
         Assert.Empty(problems);

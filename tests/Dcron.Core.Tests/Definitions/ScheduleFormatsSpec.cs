@@ -20,6 +20,6 @@ public sealed class ScheduleFormatsSpec
         var job = new JobDefinition { Name = JobId.Of("a"), Schedule = schedule, Work = new ShellWork() };
         var calendar = new CalendarDefinition { Name = CalendarId.Of("a"), Windows = [new CalendarWindow(schedule, TimeSpan.FromHours(1))] };
 
-        Assert.Equal((feature, feature), (JobFormats.Format3Feature(job), JobFormats.Format3Feature(calendar)));
+        Assert.Equal((feature, feature), (JobFormats.FindFormat3Feature(job), JobFormats.FindFormat3Feature(calendar)));
     }
 }

@@ -14,7 +14,7 @@ public sealed class SecretInputSpec
     private static readonly JobInput Pin = new("pin", InputKind.Secret) { Default = "" };
     private static readonly JobInput Note = new("note", InputKind.Text) { Default = "" };
     private static readonly JobDefinition First = Story.Definition("@manually") with { Name = JobId.Of("first"), Inputs = [Note, Pin] };
-    private static readonly RunOverrides Given = new(RunOverrides.None.Environment.Add(Note.Variable, "plain").Add(Pin.Variable, "hunter22"), []);
+    private static readonly RunOverrides GivenValues = new(RunOverrides.None.Environment.Add(Note.Variable, "plain").Add(Pin.Variable, "hunter22"), []);
 
     private readonly Chain chain = new();
 
@@ -26,9 +26,9 @@ public sealed class SecretInputSpec
             """);
 
         Assert.Equal(new JobInput("pin", InputKind.Secret), Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs));
-        Assert.Equal("must not be empty", job.Inputs[0].Wrong(""));
-        Assert.Equal("a secret input", JobFormats.Format3Feature(job));
-        Assert.Null(JobFormats.Format3Feature(job with { Inputs = [Note] }));
+        Assert.Equal("must not be empty", job.Inputs[0].WhyInvalid(""));
+        Assert.Equal("a secret input", JobFormats.FindFormat3Feature(job));
+        Assert.Null(JobFormats.FindFormat3Feature(job with { Inputs = [Note] }));
     }
 
     [Fact]
@@ -40,7 +40,7 @@ public sealed class SecretInputSpec
 
         var open = Assert.Single(chain.Find("first").Open);
         Assert.Equal(["plain", "hunter22"], open.Overrides!.Environment.Values);
-        Assert.Equal(["plain", "***"], RunRequests.Of(open)!.Overrides.Environment.Values);
+        Assert.Equal(["plain", "***"], RunRequests.FromExecution(open)!.Overrides.Environment.Values);
     }
 
     [Theory]
@@ -48,17 +48,17 @@ public sealed class SecretInputSpec
     [InlineData(InputKind.Secret)]
     public void A_secret_input_is_not_passed_to_a_dependent_job(InputKind declared)
     {
-        Start(Story.After(AfterOn.Success, AfterJoin.All, "first") with { Name = JobId.Of("next"), Inputs = [Pin with { Kind = declared }] });
+        Start(Story.DependentJob(AfterOn.Success, AfterJoin.All, "first") with { Name = JobId.Of("next"), Inputs = [Pin with { Kind = declared }] });
 
-        chain.Ends("first");
+        chain.FinishAll("first");
 
-        Assert.Contains("input 'pin' cannot be passed on", Assert.Single(chain.FatesOf("next", 0, "m1")), StringComparison.Ordinal);
+        Assert.Contains("input 'pin' cannot be passed on", Assert.Single(chain.GetDecisions("next", 0, "m1")), StringComparison.Ordinal);
         Assert.Equal(["plain", "***"], Assert.Single(chain.Events.OfType<JobEvent.ParentEnded>()).Inputs!.Environment.Values);
     }
 
     private void Start(params JobDefinition[] others)
     {
         foreach (var job in others.Prepend(First)) chain.Ask(new JobCommand.Put(job));
-        Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(First.Name, "m1") { Overrides = Given }));
+        Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(First.Name, "m1") { Overrides = GivenValues }));
     }
 }

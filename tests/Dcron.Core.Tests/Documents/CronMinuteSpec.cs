@@ -15,5 +15,5 @@ public sealed class CronMinuteSpec
     [InlineData("0 H(0-7) 2 * * *", null)]
     [InlineData("@every 1d from 2027-01-08", null)]
     public void A_bulk_edit_may_move_a_single_minute_but_not_one_from_a_hash_range(string schedule, string? minute) =>
-        Assert.Equal(minute, CronMinute.Of(ScheduleParser.Parse(schedule, null, JobId.Of("job"))));
+        Assert.Equal(minute, CronMinute.FromSchedule(ScheduleParser.Parse(schedule, null, JobId.Of("job"))));
 }

@@ -24,7 +24,7 @@ public sealed class JobDocumentAfterSpec
 
     [Fact]
     public void Omits_default_values() =>
-        Assert.Equal("""{"name":"a","after":{"jobs":["b"]},"work":{"kind":"noop"}}""", Rewritten("""{"name":"a","after":{"jobs":["b"],"on":"success","join":"all"},"work":{"kind":"noop"}}"""));
+        Assert.Equal("""{"name":"a","after":{"jobs":["b"]},"work":{"kind":"noop"}}""", RoundTrip("""{"name":"a","after":{"jobs":["b"],"on":"success","join":"all"},"work":{"kind":"noop"}}"""));
 
     [Theory]
     [InlineData("""{"schedule":"@daily","after":{"jobs":["b"]}}""", "after", "cannot be combined with schedule")]
@@ -48,6 +48,6 @@ public sealed class JobDocumentAfterSpec
         Assert.Contains(remedy, problems.First(p => p.Field == field).Message);
     }
 
-    private static string Rewritten(string document) =>
+    private static string RoundTrip(string document) =>
         JobDocument.TryRead(JsonElement.Parse(document), null, out var job, out var problems) ? JobDocument.ToJson(job) : string.Join("; ", problems);
 }

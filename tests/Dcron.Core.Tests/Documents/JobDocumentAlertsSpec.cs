@@ -16,8 +16,8 @@ public sealed class JobDocumentAlertsSpec
     {
         Assert.True(JobDocument.TryRead(Document(members), null, out var job, out _));
 
-        Assert.Equal(field, JobFormats.Format3Feature(job));
-        Assert.True(job.LaunchesLike(job with { Runbook = "", Alerts = AlertOptions.None }));
+        Assert.Equal(field, JobFormats.FindFormat3Feature(job));
+        Assert.True(job.HasSameLaunches(job with { Runbook = "", Alerts = AlertOptions.None }));
     }
 
     [Theory]
@@ -48,7 +48,7 @@ public sealed class JobDocumentAlertsSpec
     {
         Assert.True(JobDocument.TryRead(Document("""{"pauseAfterFailures":3,"alerts":{"afterFailures":3}}"""), null, out var job, out _));
 
-        Assert.Equal("pauseAfterFailures", JobFormats.Format3Feature(job));
+        Assert.Equal("pauseAfterFailures", JobFormats.FindFormat3Feature(job));
     }
 
     [Fact]

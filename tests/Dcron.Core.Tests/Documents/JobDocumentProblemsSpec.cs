@@ -31,7 +31,7 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("enabled", "use the pause and resume operations")]
     [InlineData("revision", "it is read-only")]
     public void Suggests_a_replacement_for_an_unknown_field(string field, string remedy) =>
-        Assert.Contains(remedy, Problem($$"""{"{{field}}":1}""", field).Message);
+        Assert.Contains(remedy, AssertSingleProblem($$"""{"{{field}}":1}""", field).Message);
 
     [Theory]
     // The document structure and simple fields.
@@ -88,7 +88,7 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("""{"startsAt":"0001-01-01T00:00:00+14:00"}""", "startsAt")]
     [InlineData("""{"startsAt":1767225600}""", "startsAt")]
     [InlineData("""{"startsAt":"2027-01-02T00:00:00Z","expiresAt":"2027-01-02T02:00:00+02:00"}""", "expiresAt")]
-    public void Rejects_an_invalid_value_and_names_its_field(string document, string field) => Problem(document, field);
+    public void Rejects_an_invalid_value_and_names_its_field(string document, string field) => AssertSingleProblem(document, field);
 
     [Fact]
     public void Lists_missing_required_fields_with_examples()
@@ -123,7 +123,7 @@ public sealed class JobDocumentProblemsSpec
     public void Truncates_and_sanitizes_field_names_in_problems() =>
         Assert.True(Problems($$"""{"a\u0000b{{new string('x', 5000)}}":1}""").All(p => p.Field.Length <= 60 && !p.Field.Any(char.IsControl)));
 
-    private static Problem Problem(string document, string field) => Assert.Single(Problems(document), p => p.Field == field);
+    private static Problem AssertSingleProblem(string document, string field) => Assert.Single(Problems(document), p => p.Field == field);
 
     private static IReadOnlyList<Problem> Problems(string text)
     {

@@ -14,9 +14,9 @@ public sealed class JobDocumentRoundTripSpec
 {
     private static readonly Gen<string> Word = Gen.Char["abcxyzäß09_-"].Array[1, 12].Select(c => new string(c));
 
-    private static readonly Gen<string> Free = Gen.Char["abc é\"\\/&<>'\t\n%"].Array[1, 20].Select(c => new string(c) + "𝄞");
+    private static readonly Gen<string> FreeText = Gen.Char["abc é\"\\/&<>'\t\n%"].Array[1, 20].Select(c => new string(c) + "𝄞");
 
-    private static readonly Gen<string> Line = Free.Select(text => text.Replace('\n', ' '));
+    private static readonly Gen<string> Line = FreeText.Select(text => text.Replace('\n', ' '));
 
     private static readonly Gen<TimeSpan> Seconds = Gen.Int[1, 3000].Select(s => TimeSpan.FromSeconds(s));
 
@@ -24,13 +24,13 @@ public sealed class JobDocumentRoundTripSpec
         Gen.Select(Word, Line).Array[0, 4].Select(pairs => pairs.DistinctBy(p => p.Item1).ToImmutableSortedDictionary(p => p.Item1, p => p.Item2));
 
     private static readonly Gen<WorkSpec> Shell =
-        from command in Free.Null()
+        from command in FreeText.Null()
         from arguments in Line.Array[1, 3]
         from shell in Word.Null()
         from folder in Word.Null()
         from environment in Map
         from user in Gen.Const("www-data").Null()
-        from stdin in Gen.OneOf(Free, Gen.Const("")).Null()
+        from stdin in Gen.OneOf(FreeText, Gen.Const("")).Null()
         from encoding in OneOf("windows-1252", "shift_jis").Null()
         from memory in Gen.OneOf(Gen.Long[1 << 20, 1L << 50].Select(m => (long?)m), Gen.Const((long?)(512L << 20)), Gen.Const((long?)null))
         select (WorkSpec)new ShellWork
@@ -52,7 +52,7 @@ public sealed class JobDocumentRoundTripSpec
     private static readonly Gen<WorkSpec> Http =
         from method in OneOf("GET", "POST", "PURGE")
         from header in OneOf("Accept", "X-Trace")
-        from body in Gen.OneOf(Free, Gen.Const("")).Null()
+        from body in Gen.OneOf(FreeText, Gen.Const("")).Null()
         from status in Gen.Int[100, 599].Array[0, 3]
         from expected in Gen.Const("^o.k$").Null()
         from ca in Word.Null()
@@ -81,7 +81,7 @@ public sealed class JobDocumentRoundTripSpec
         from text in OneOf("0 3 * * *", "H H * * *", "@every 90s", "@daily", "@manually")
         from zone in Gen.OneOf(Gen.Const((string?)null), OneOf("Europe/Berlin", "America/New_York")!)
         from work in Gen.OneOf(Shell, Http, Foreign, Gen.Const<WorkSpec>(new NoopWork()))
-        from description in Free
+        from description in FreeText
         from labels in Map
         from owner in Gen.OneOf(Gen.Const(Owner.None), Line.Select(l => new Owner(l, "")), Line.Select(l => new Owner("", l)))
         from nodes in Gen.OneOf(Gen.Int[1, 5].Select(i => (int?)i), Gen.Const((int?)null))

@@ -9,12 +9,12 @@ namespace Dcron.Core.Tests.Documents;
 
 public sealed class JobDocumentSpec
 {
-    private const string Least = """{"name":"a","schedule":"@daily","work":{"kind":"noop"}}""";
+    private const string Minimal = """{"name":"a","schedule":"@daily","work":{"kind":"noop"}}""";
 
     [Fact]
     public void Reads_a_minimal_document_with_default_values()
     {
-        var job = Read(Least);
+        var job = Read(Minimal);
 
         Assert.Equal(("a", "@daily", null), (job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone));
         Assert.Equal(new NoopWork(), job.Work);
@@ -23,7 +23,7 @@ public sealed class JobDocumentSpec
         Assert.Equal(HistoryPolicy.Default, job.History);
         Assert.Equal(TimeSpan.FromSeconds(10), job.KillGrace);
         Assert.Equal(1, job.Target.Nodes);
-        Assert.Equal(Least, JobDocument.ToJson(job));
+        Assert.Equal(Minimal, JobDocument.ToJson(job));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class JobDocumentSpec
     public void Reads_null_as_absent()
     {
         Assert.Equal(
-            Read(Least),
+            Read(Minimal),
             Read("""
                 {"name":"a","schedule":"@daily","work":{"kind":"noop"},"timezone":null,"labels":{"x":null},"owner":null,"retry":{"attempts":null},
                  "timeout":null,"target":{"nodes":null},"history":{"maxAge":null},"startsAt":null}
@@ -96,7 +96,7 @@ public sealed class JobDocumentSpec
     [Fact]
     public void Rejects_a_name_that_differs_from_the_URL()
     {
-        using var json = JsonDocument.Parse(Least);
+        using var json = JsonDocument.Parse(Minimal);
 
         Assert.False(JobDocument.TryRead(json.RootElement, JobId.Of("b"), out _, out var problems));
         Assert.Equal("name", Assert.Single(problems).Field);
@@ -109,12 +109,12 @@ public sealed class JobDocumentSpec
         using (var writer = new Utf8JsonWriter(stream))
         {
             writer.WriteStartObject();
-            JobDocument.Write(writer, Read(Least));
+            JobDocument.Write(writer, Read(Minimal));
             writer.WriteNumber("revision", 7);
             writer.WriteEndObject();
         }
 
-        Assert.Equal(Least[..^1] + ""","revision":7}""", Encoding.UTF8.GetString(stream.ToArray()));
+        Assert.Equal(Minimal[..^1] + ""","revision":7}""", Encoding.UTF8.GetString(stream.ToArray()));
     }
 
     internal static JobDefinition Read(string text)

@@ -1,6 +1,6 @@
 using Dcron.Core.Changes;
 using Dcron.Core.Documents;
-using static Dcron.Core.Tests.Changes.Scene;
+using static Dcron.Core.Tests.Changes.ForecastSamples;
 
 namespace Dcron.Core.Tests.Documents;
 

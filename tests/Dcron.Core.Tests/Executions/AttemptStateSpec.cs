@@ -5,7 +5,7 @@ namespace Dcron.Core.Tests.Executions;
 public sealed class AttemptStateSpec
 {
     /// <summary>The state names that clients and nodes of earlier releases expect.</summary>
-    private static readonly (AttemptState, string)[] Released =
+    private static readonly (AttemptState, string)[] ReleasedNames =
     [
         (AttemptState.Armed, "armed"),
         (AttemptState.Queued, "queued"),
@@ -18,12 +18,12 @@ public sealed class AttemptStateSpec
 
     [Fact]
     public void Every_state_keeps_its_released_name() =>
-        Assert.Equal(Released, Enum.GetValues<AttemptState>().Select(state => (state, state.Word())));
+        Assert.Equal(ReleasedNames, Enum.GetValues<AttemptState>().Select(state => (state, state.ToWireName())));
 
     [Fact]
     public void Parses_only_the_released_names()
     {
-        Assert.All(Released, state => Assert.Equal(state.Item1, AttemptStates.Of(state.Item2)));
-        Assert.All(["", "Running", "0", "paused"], word => Assert.Null(AttemptStates.Of(word)));
+        Assert.All(ReleasedNames, state => Assert.Equal(state.Item1, AttemptStates.Parse(state.Item2)));
+        Assert.All(["", "Running", "0", "paused"], word => Assert.Null(AttemptStates.Parse(word)));
     }
 }

@@ -15,7 +15,7 @@ public sealed class ExecutionViewsSpec
         var recorded = Recorded(1, "n1/1 Failed", "n1/2 Succeeded");
         var asked = recorded with { Attempts = [recorded.Attempts[0], recorded.Attempts[1] with { Request = new RunRequest(true, overrides) }] };
 
-        var view = ExecutionViews.Of(asked);
+        var view = ExecutionViews.FromRecord(asked);
 
         Assert.Equal(new RunRequest(true, overrides), view.Request);
     }
@@ -23,7 +23,7 @@ public sealed class ExecutionViewsSpec
     [Fact]
     public void A_recorded_execution_takes_its_outcome_from_the_deciding_attempt()
     {
-        var view = ExecutionViews.Of(Recorded(1, "n2/1 Failed", "n1/2 Succeeded", "n1/1 TimedOut"));
+        var view = ExecutionViews.FromRecord(Recorded(1, "n2/1 Failed", "n1/2 Succeeded", "n1/1 TimedOut"));
 
         Assert.Equal((Id(1), Trigger.Schedule, 3, Outcome.Failed, "n2 Failed"), (view.Id, view.Trigger, view.Revision, view.Outcome, view.Reason));
         Assert.Equal(["n1/1", "n1/2", "n2/1"], view.Attempts.Select(a => $"{a.Id.Node}/{a.Id.Number}"));
@@ -33,8 +33,8 @@ public sealed class ExecutionViewsSpec
     [Fact]
     public void An_initial_skip_is_hidden_once_an_attempt_has_run()
     {
-        Assert.Equal(Outcome.Skipped, Assert.Single(ExecutionViews.Of(Recorded(1, "/1 Skipped")).Attempts).Result!.Outcome);
-        Assert.Equal("n1", Assert.Single(ExecutionViews.Of(Recorded(1, "/1 Skipped", "n1/1 Succeeded")).Attempts).Id.Node);
+        Assert.Equal(Outcome.Skipped, Assert.Single(ExecutionViews.FromRecord(Recorded(1, "/1 Skipped")).Attempts).Result!.Outcome);
+        Assert.Equal("n1", Assert.Single(ExecutionViews.FromRecord(Recorded(1, "/1 Skipped", "n1/1 Succeeded")).Attempts).Id.Node);
     }
 
     [Theory]
@@ -47,14 +47,14 @@ public sealed class ExecutionViewsSpec
         var open = new ExecutionView(Id(1), Trigger.Schedule, 3, [new AttemptView(new AttemptId(Id(1), "n1", 1), AttemptState.Armed, Noon, null, null)]);
         var node = new NodeView("n1", "", [], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, status, 1, 8, queued, null) { MaxRunning = 10 };
 
-        var attempt = Assert.Single(ExecutionViews.Of(ExecutionViews.WithQueues(open, [node], Noon.AddSeconds(late)), null).Attempts);
+        var attempt = Assert.Single(ExecutionViews.MergeWithRecord(ExecutionViews.WithWaitReasons(open, [node], Noon.AddSeconds(late)), null).Attempts);
 
         Assert.Equal((state, reason), (attempt.State, attempt.Reason));
     }
 
     [Fact]
     public void Omits_output_from_lists() =>
-        Assert.Null(Assert.Single(ExecutionViews.Of(Recorded(1, "n1/1 Failed"), withOutput: false).Attempts).Output);
+        Assert.Null(Assert.Single(ExecutionViews.FromRecord(Recorded(1, "n1/1 Failed"), withOutput: false).Attempts).Output);
 
     [Fact]
     public void An_open_execution_includes_the_records_of_its_earlier_attempts()
@@ -67,7 +67,7 @@ public sealed class ExecutionViewsSpec
             new AttemptView(new AttemptId(Id(1), "n1", 2), AttemptState.Running, Noon.AddSeconds(9), Noon.AddSeconds(10), null),
         ]);
 
-        var view = ExecutionViews.Of(open, Recorded(1, "n1/1 Failed"));
+        var view = ExecutionViews.MergeWithRecord(open, Recorded(1, "n1/1 Failed"));
 
         Assert.Equal((Trigger.CatchUp, 3, (Outcome?)null, ""), (view.Trigger, view.Revision, view.Outcome, view.Reason));
         Assert.Equal(["n1/1 Ended output", "n1/2 Running ", "n2/1 Ended "], view.Attempts.Select(a => $"{a.Id.Node}/{a.Id.Number} {a.State} {a.Output}"));
@@ -95,7 +95,7 @@ public sealed class ExecutionViewsSpec
     [Fact]
     public void A_cursor_precedes_older_executions_and_breaks_ties_by_suffix()
     {
-        var cursor = ExecutionCursor.Behind(Id(1, "m1"));
+        var cursor = ExecutionCursor.After(Id(1, "m1"));
         Assert.Equal([true, true, false, false, false], new[] { Id(0, "zz"), Id(1), Id(1, "m1"), Id(1, "m2"), Id(2) }.Select(cursor.Precedes));
     }
 }

@@ -21,7 +21,7 @@ public sealed class RecordedOutputSpec
     [Fact]
     public void Truncated_output_is_a_head_and_a_tail()
     {
-        var text = $"head{RecordedOutput.CutLine(100)}tail";
+        var text = $"head{RecordedOutput.FormatTruncationMarker(100)}tail";
 
         Assert.Equal([new OutputPart(0, "head", 4, 0), new OutputPart(104, "tail", 108, 100)], RecordedOutput.Read(text, 100, 0));
         Assert.Equal([new OutputPart(104, "tail", 108, 44)], RecordedOutput.Read(text, 100, 60));

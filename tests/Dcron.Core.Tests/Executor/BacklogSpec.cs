@@ -8,11 +8,11 @@ namespace Dcron.Core.Tests.Executor;
 /// <summary>Attempts that queue behind a hung job. In each test, one job initially holds all 50 slots.</summary>
 public sealed class BacklogSpec
 {
-    private readonly SlotsStory story = new(ExecutorCapacity.Of(50, isConfigured: true, reserved: null));
+    private readonly SlotsStory story = new(ExecutorCapacity.Create(50, isConfigured: true, reserved: null));
 
     public BacklogSpec()
     {
-        story.Runs("hung", 50);
+        story.ArmAndStart("hung", 50);
         story.Started.Clear();
     }
 
@@ -21,10 +21,10 @@ public sealed class BacklogSpec
     [InlineData(CatchUp.Latest)]
     public void Runs_only_the_latest_due_time_after_a_long_hang_and_skips_the_others(CatchUp policy)
     {
-        var latest = Hang(600, policy);
+        var latest = AccumulateBacklog(600, policy);
         Assert.Equal(61, story.Ledger.AwaitingSlot);
 
-        story.End(_ => true);
+        story.FinishRunning(_ => true);
 
         Assert.Equal(latest.Id, Assert.Single(story.Started).Attempt.Id);
         Assert.Equal(599, story.Skipped.Count);
@@ -37,12 +37,12 @@ public sealed class BacklogSpec
     [InlineData(CatchUp.All, 1500, MisfirePolicy.MaxCatchUp)]
     public void Starts_the_attempts_that_the_policy_keeps_in_order_and_throttled(CatchUp policy, int seconds, int kept)
     {
-        Hang(seconds, policy);
+        AccumulateBacklog(seconds, policy);
 
         for (var i = 0; i < 300; i++)
         {
-            story.End(_ => true);
-            story.Pass();
+            story.FinishRunning(_ => true);
+            story.Advance();
         }
 
         Assert.Equal((kept, seconds - kept), (story.Started.Count, story.Skipped.Count));
@@ -55,21 +55,21 @@ public sealed class BacklogSpec
     {
         for (var minute = 0; minute < 10; minute++)
         {
-            story.Due("report", schedule: "* * * * *");
-            story.Pass(60);
+            story.ArmScheduled("report", schedule: "* * * * *");
+            story.Advance(60);
         }
 
-        var waiting = story.Ledger.Unfinished(story.Now, JobId.Of("report")).Select(a => (story.Now - a.Since).TotalSeconds);
+        var waiting = story.Ledger.GetUnfinished(story.Now, JobId.Of("report")).Select(a => (story.Now - a.Since).TotalSeconds);
         Assert.Equal([120.0, 60.0], waiting);
     }
 
     [Fact]
     public void Starts_the_only_due_time_of_an_idle_job_however_late()
     {
-        var nightly = story.Due("nightly", policy: CatchUp.Skip, schedule: "0 12 * * *");
-        story.Pass(5 * 3600);
+        var nightly = story.ArmScheduled("nightly", policy: CatchUp.Skip, schedule: "0 12 * * *");
+        story.Advance(5 * 3600);
 
-        story.End(_ => true);
+        story.FinishRunning(_ => true);
 
         Assert.Equal(nightly.Id, Assert.Single(story.Started).Attempt.Id);
     }
@@ -81,20 +81,20 @@ public sealed class BacklogSpec
     [InlineData(Trigger.After, 200)]
     public void Limits_the_backlog_of_dependent_runs_but_never_skips_requested_runs(Trigger trigger, int skipped)
     {
-        story.Runs("hung", 1200, trigger: trigger);
+        story.ArmAndStart("hung", 1200, trigger: trigger);
 
-        story.Pass(2 * 3600);
+        story.Advance(2 * 3600);
 
         Assert.Equal((skipped, 1200 - skipped), (story.Skipped.Count, story.Ledger.AwaitingSlot));
     }
 
-    private ArmedAttempt Hang(int seconds, CatchUp policy)
+    private ArmedAttempt AccumulateBacklog(int seconds, CatchUp policy)
     {
         ArmedAttempt? latest = null;
         for (var i = 0; i < seconds; i++)
         {
-            latest = story.Due("hung", policy: policy);
-            story.Pass();
+            latest = story.ArmScheduled("hung", policy: policy);
+            story.Advance();
         }
 
         return latest!;

@@ -17,78 +17,78 @@ public sealed class OverlapLedgerSpec
     [Fact]
     public void Skips_an_overlapping_attempt_and_names_the_running_execution()
     {
-        Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
-        Assert.Equal([5], Starts(5));
+        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip));
+        Assert.Equal([5], StartDueAttempts(5));
 
-        var skipped = Assert.Single(ledger.Decide(Second(10)));
-        Assert.Equal((At(10).Id, Outcome.Skipped, "overlap: j.20260302T120005Z was still open"), (skipped.Attempt.Id, skipped.Outcome, skipped.Reason));
-        Assert.Empty(Starts(11));
+        var skipped = Assert.Single(ledger.DecideOverlaps(Second(10)));
+        Assert.Equal((AttemptAt(10).Id, Outcome.Skipped, "overlap: j.20260302T120005Z was still open"), (skipped.Attempt.Id, skipped.Outcome, skipped.Reason));
+        Assert.Empty(StartDueAttempts(11));
     }
 
     [Fact]
     public void Starts_an_attempt_if_the_previous_one_has_finished()
     {
-        Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
-        Starts(5);
-        End(5, Outcome.Succeeded);
+        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip));
+        StartDueAttempts(5);
+        Finish(5, Outcome.Succeeded);
 
-        Assert.Equal(Second(10), ledger.NextDecision);
-        Assert.Equal([10], Starts(10));
+        Assert.Equal(Second(10), ledger.NextOverlapDecision);
+        Assert.Equal([10], StartDueAttempts(10));
     }
 
     [Fact]
     public void The_lateness_of_a_queued_attempt_counts_from_its_release()
     {
-        Arm(At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue));
-        Starts(5);
-        Starts(12);
-        End(5, Outcome.Succeeded);
-        ledger.Decide(Second(20));
+        Arm(AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue));
+        StartDueAttempts(5);
+        StartDueAttempts(12);
+        Finish(5, Outcome.Succeeded);
+        ledger.DecideOverlaps(Second(20));
 
-        var second = ledger.TakeNext(Second(21))!.Value;
+        var second = ledger.StartNextDue(Second(21))!.Value;
         Assert.Equal((Second(10), Second(20)), (second.Attempt.StartAt, second.Attempt.ToStartAt));
     }
 
     [Fact]
     public void Runs_queued_attempts_one_at_a_time_in_due_time_order()
     {
-        Arm(At(15, OverlapPolicy.Queue), At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue));
-        Assert.Equal([5], Starts(5));
-        Assert.Empty(Starts(16));
-        Assert.Equal((2, 2), (ledger.Held, ledger.Waiting(Second(16))));
+        Arm(AttemptAt(15, OverlapPolicy.Queue), AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue));
+        Assert.Equal([5], StartDueAttempts(5));
+        Assert.Empty(StartDueAttempts(16));
+        Assert.Equal((2, 2), (ledger.AwaitingOverlap, ledger.CountWaiting(Second(16))));
 
-        End(5, Outcome.Succeeded);
-        Assert.Equal([10], Starts(16));
-        End(10, Outcome.Cancelled);
-        Assert.Equal([15], Starts(16));
-        Assert.Equal(0, ledger.Held);
+        Finish(5, Outcome.Succeeded);
+        Assert.Equal([10], StartDueAttempts(16));
+        Finish(10, Outcome.Cancelled);
+        Assert.Equal([15], StartDueAttempts(16));
+        Assert.Equal(0, ledger.AwaitingOverlap);
     }
 
     [Fact]
     public void Replace_cancels_the_running_attempt_and_waits_for_it_to_end()
     {
-        Arm(At(5, OverlapPolicy.Replace), At(10, OverlapPolicy.Replace));
-        Starts(5);
+        Arm(AttemptAt(5, OverlapPolicy.Replace), AttemptAt(10, OverlapPolicy.Replace));
+        StartDueAttempts(5);
 
-        var replaced = Assert.Single(ledger.Decide(Second(10)));
-        Assert.Equal((At(5).Id, Outcome.Cancelled, "replaced by j.20260302T120010Z"), (replaced.Attempt.Id, replaced.Outcome, replaced.Reason));
-        Assert.Empty(Starts(11));
+        var replaced = Assert.Single(ledger.DecideOverlaps(Second(10)));
+        Assert.Equal((AttemptAt(5).Id, Outcome.Cancelled, "replaced by j.20260302T120010Z"), (replaced.Attempt.Id, replaced.Outcome, replaced.Reason));
+        Assert.Empty(StartDueAttempts(11));
 
-        End(5, Outcome.Cancelled);
-        Assert.Equal([10], Starts(11));
+        Finish(5, Outcome.Cancelled);
+        Assert.Equal([10], StartDueAttempts(11));
     }
 
     [Fact]
     public void Replace_also_cancels_a_waiting_replacement()
     {
-        Arm(At(5, OverlapPolicy.Replace), At(10, OverlapPolicy.Replace), At(15, OverlapPolicy.Replace));
-        Starts(5);
-        ledger.Decide(Second(10));
+        Arm(AttemptAt(5, OverlapPolicy.Replace), AttemptAt(10, OverlapPolicy.Replace), AttemptAt(15, OverlapPolicy.Replace));
+        StartDueAttempts(5);
+        ledger.DecideOverlaps(Second(10));
 
-        Assert.Equal(At(10).Id, Assert.Single(ledger.Decide(Second(15))).Attempt.Id);
-        End(10, Outcome.Cancelled);
-        End(5, Outcome.Cancelled);
-        Assert.Equal([15], Starts(16));
+        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.DecideOverlaps(Second(15))).Attempt.Id);
+        Finish(10, Outcome.Cancelled);
+        Finish(5, Outcome.Cancelled);
+        Assert.Equal([15], StartDueAttempts(16));
     }
 
     [Theory]
@@ -96,132 +96,132 @@ public sealed class OverlapLedgerSpec
     [InlineData(Outcome.TimedOut)]
     public void Waits_for_the_scheduler_to_acknowledge_a_retryable_failure(Outcome outcome)
     {
-        Arm(At(5, OverlapPolicy.Queue) with { RetryPossible = true }, At(10, OverlapPolicy.Queue));
-        Starts(5);
-        End(5, outcome);
-        Assert.Empty(Starts(10));
+        Arm(AttemptAt(5, OverlapPolicy.Queue) with { RetryPossible = true }, AttemptAt(10, OverlapPolicy.Queue));
+        StartDueAttempts(5);
+        Finish(5, outcome);
+        Assert.Empty(StartDueAttempts(10));
 
-        ledger.AcknowledgedByScheduler(At(5).Id);
-        Assert.Equal([10], Starts(10));
+        ledger.RecordSchedulerAck(AttemptAt(5).Id);
+        Assert.Equal([10], StartDueAttempts(10));
     }
 
     [Fact]
     public void A_retry_runs_before_a_queued_attempt_with_an_earlier_start_time()
     {
-        Arm(At(5, OverlapPolicy.Queue) with { RetryPossible = true }, At(10, OverlapPolicy.Queue));
-        Starts(5);
-        End(5, Outcome.Failed);
+        Arm(AttemptAt(5, OverlapPolicy.Queue) with { RetryPossible = true }, AttemptAt(10, OverlapPolicy.Queue));
+        StartDueAttempts(5);
+        Finish(5, Outcome.Failed);
         Arm(Retry(5, 20, OverlapPolicy.Queue));
-        ledger.AcknowledgedByScheduler(At(5).Id);
+        ledger.RecordSchedulerAck(AttemptAt(5).Id);
 
-        Assert.Empty(Starts(15));
-        Assert.Equal([5], Starts(20));
+        Assert.Empty(StartDueAttempts(15));
+        Assert.Equal([5], StartDueAttempts(20));
         ledger.Finish(Retry(5, 20).Id, Result(Outcome.Succeeded));
-        Assert.Equal([10], Starts(21));
+        Assert.Equal([10], StartDueAttempts(21));
     }
 
     [Fact]
     public void Skips_new_attempts_while_a_retry_is_armed_but_never_the_retry()
     {
-        Arm(At(5, OverlapPolicy.Skip) with { RetryPossible = true });
-        Starts(5);
-        End(5, Outcome.Failed);
-        Arm(Retry(5, 20, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip), At(19, OverlapPolicy.Skip));
-        ledger.AcknowledgedByScheduler(At(5).Id);
+        Arm(AttemptAt(5, OverlapPolicy.Skip) with { RetryPossible = true });
+        StartDueAttempts(5);
+        Finish(5, Outcome.Failed);
+        Arm(Retry(5, 20, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip), AttemptAt(19, OverlapPolicy.Skip));
+        ledger.RecordSchedulerAck(AttemptAt(5).Id);
 
-        Assert.Equal([At(10).Id, At(19).Id], ledger.Decide(Second(20)).Select(o => o.Attempt.Id));
-        Assert.Equal([5], Starts(20));
+        Assert.Equal([AttemptAt(10).Id, AttemptAt(19).Id], ledger.DecideOverlaps(Second(20)).Select(o => o.Attempt.Id));
+        Assert.Equal([5], StartDueAttempts(20));
     }
 
     [Fact]
     public void Replaces_a_retry_that_has_not_started()
     {
-        Arm(At(5, OverlapPolicy.Replace) with { RetryPossible = true }, At(10, OverlapPolicy.Replace));
-        Starts(5);
-        End(5, Outcome.Failed);
-        Assert.Empty(ledger.Decide(Second(10)));
+        Arm(AttemptAt(5, OverlapPolicy.Replace) with { RetryPossible = true }, AttemptAt(10, OverlapPolicy.Replace));
+        StartDueAttempts(5);
+        Finish(5, Outcome.Failed);
+        Assert.Empty(ledger.DecideOverlaps(Second(10)));
         Arm(Retry(5, 20, OverlapPolicy.Replace));
-        ledger.AcknowledgedByScheduler(At(5).Id);
+        ledger.RecordSchedulerAck(AttemptAt(5).Id);
 
-        Assert.Equal(Retry(5, 20).Id, Assert.Single(ledger.Decide(Second(11))).Attempt.Id);
+        Assert.Equal(Retry(5, 20).Id, Assert.Single(ledger.DecideOverlaps(Second(11))).Attempt.Id);
         ledger.Finish(Retry(5, 20).Id, Result(Outcome.Cancelled));
-        Assert.Equal([10], Starts(11));
+        Assert.Equal([10], StartDueAttempts(11));
     }
 
     [Fact]
     public void An_attempt_waiting_for_a_slot_counts_as_an_overlap()
     {
-        Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip));
+        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip));
 
-        Assert.Equal(At(10).Id, Assert.Single(ledger.Decide(Second(10))).Attempt.Id);
-        ledger.Finish(At(10).Id, Result(Outcome.Skipped));
-        Assert.Equal([5], Starts(10));
+        Assert.Equal(AttemptAt(10).Id, Assert.Single(ledger.DecideOverlaps(Second(10))).Attempt.Id);
+        ledger.Finish(AttemptAt(10).Id, Result(Outcome.Skipped));
+        Assert.Equal([5], StartDueAttempts(10));
     }
 
     [Fact]
     public void A_forced_run_counts_as_an_overlap_for_later_attempts()
     {
-        Arm(At(5, OverlapPolicy.Skip), At(7), At(10, OverlapPolicy.Skip));
-        Assert.Equal([5], Starts(5));
-        Assert.Equal([7], Starts(7));
-        End(5, Outcome.Succeeded);
+        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(7), AttemptAt(10, OverlapPolicy.Skip));
+        Assert.Equal([5], StartDueAttempts(5));
+        Assert.Equal([7], StartDueAttempts(7));
+        Finish(5, Outcome.Succeeded);
 
-        Assert.Equal("overlap: j.20260302T120007Z was still open", Assert.Single(ledger.Decide(Second(10))).Reason);
+        Assert.Equal("overlap: j.20260302T120007Z was still open", Assert.Single(ledger.DecideOverlaps(Second(10))).Reason);
     }
 
     [Fact]
     public void Disarming_a_queued_attempt_lets_the_next_one_start()
     {
-        Arm(At(5, OverlapPolicy.Queue), At(10, OverlapPolicy.Queue), At(15, OverlapPolicy.Queue));
-        Starts(5);
-        ledger.Decide(Second(15));
-        ledger.Disarm(At(10).Id, 1);
-        End(5, Outcome.Succeeded);
+        Arm(AttemptAt(5, OverlapPolicy.Queue), AttemptAt(10, OverlapPolicy.Queue), AttemptAt(15, OverlapPolicy.Queue));
+        StartDueAttempts(5);
+        ledger.DecideOverlaps(Second(15));
+        ledger.Disarm(AttemptAt(10).Id, 1);
+        Finish(5, Outcome.Succeeded);
 
-        Assert.Equal([15], Starts(16));
+        Assert.Equal([15], StartDueAttempts(16));
     }
 
     [Fact]
     public void Does_not_affect_other_jobs_or_attempts_that_allow_overlap()
     {
-        Arm(At(5, OverlapPolicy.Skip), At(10, OverlapPolicy.Skip, "k"), At(10, OverlapPolicy.Allow));
-        Starts(5);
+        Arm(AttemptAt(5, OverlapPolicy.Skip), AttemptAt(10, OverlapPolicy.Skip, "k"), AttemptAt(10, OverlapPolicy.Allow));
+        StartDueAttempts(5);
 
-        Assert.Empty(ledger.Decide(Second(10)));
-        Assert.Equal([10, 10], Starts(10));
+        Assert.Empty(ledger.DecideOverlaps(Second(10)));
+        Assert.Equal([10, 10], StartDueAttempts(10));
     }
 
     /// <summary>For any attempts and order of events, executions never overlap and all of them finish.</summary>
     [Fact]
     public void Never_runs_two_at_once_and_never_gets_stuck() =>
         Gen.Select(Gen.Int[1, 3], Gen.Select(Gen.Int[0, 20], Gen.Bool).Array[1, 12], Gen.Select(Gen.Int[0, 4], Gen.Int[0, 20]).Array[0, 80])
-            .Seeded().Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).Go(steps));
+            .Seeded().Sample((policy, armed, steps) => new LedgerRun((OverlapPolicy)policy, armed).RunSteps(steps));
 
     private void Arm(params ArmedAttempt[] attempts)
     {
         foreach (var attempt in attempts) Assert.True(ledger.Arm(attempt));
     }
 
-    private int[] Starts(int seconds)
+    private int[] StartDueAttempts(int seconds)
     {
-        ledger.Decide(Second(seconds));
+        ledger.DecideOverlaps(Second(seconds));
         var started = new List<int>();
-        while (ledger.TakeNext(Second(seconds))?.Attempt is { } attempt) started.Add((int)(attempt.Id.Execution.Due - Noon).TotalSeconds);
+        while (ledger.StartNextDue(Second(seconds))?.Attempt is { } attempt) started.Add((int)(attempt.Id.Execution.Due - Noon).TotalSeconds);
         return [.. started];
     }
 
-    private void End(int seconds, Outcome outcome) => ledger.Finish(At(seconds).Id, Result(outcome));
+    private void Finish(int seconds, Outcome outcome) => ledger.Finish(AttemptAt(seconds).Id, Result(outcome));
 
     private static AttemptResult Result(Outcome outcome) => new(outcome, null, "", Noon, Noon);
 
     private static DateTimeOffset Second(int seconds) => Noon.AddSeconds(seconds);
 
-    private static ArmedAttempt At(int seconds, OverlapPolicy overlap = OverlapPolicy.Allow, string job = "j") => new(
+    private static ArmedAttempt AttemptAt(int seconds, OverlapPolicy overlap = OverlapPolicy.Allow, string job = "j") => new(
         new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Second(seconds)), "a", 1),
         Second(seconds), Trigger.Schedule, 1, new NoopWork(), null, TimeSpan.Zero, HistoryPolicy.Default) { Overlap = overlap };
 
     private static ArmedAttempt Retry(int due, int seconds, OverlapPolicy overlap = OverlapPolicy.Allow) =>
-        At(due, overlap) with { Id = At(due).Id with { Number = 2 }, StartAt = Second(seconds) };
+        AttemptAt(due, overlap) with { Id = AttemptAt(due).Id with { Number = 2 }, StartAt = Second(seconds) };
 
     /// <summary>Drives a ledger through random steps: time passes, attempts finish and the scheduler acknowledges failures.</summary>
     private sealed class LedgerRun
@@ -235,40 +235,40 @@ public sealed class OverlapLedgerSpec
         public LedgerRun(OverlapPolicy policy, (int Second, bool Retry)[] armed)
         {
             this.policy = policy;
-            foreach (var (second, retry) in armed.DistinctBy(a => a.Second)) ledger.Arm(At(second, policy) with { RetryPossible = retry });
+            foreach (var (second, retry) in armed.DistinctBy(a => a.Second)) ledger.Arm(AttemptAt(second, policy) with { RetryPossible = retry });
         }
 
-        public void Go((int What, int Which)[] steps)
+        public void RunSteps((int What, int Which)[] steps)
         {
             foreach (var (what, which) in steps)
             {
                 switch (what)
                 {
                     case 0: now += which / 4; break;
-                    case 1 when running.Count > 0: End(running[which % running.Count], Outcome.Failed); break;
-                    case 2 when running.Count > 0: End(running[which % running.Count], Outcome.Succeeded); break;
-                    case 3 when failed.Count > 0: Answer(failed[which % failed.Count], retry: which % 2 == 0); break;
+                    case 1 when running.Count > 0: Finish(running[which % running.Count], Outcome.Failed); break;
+                    case 2 when running.Count > 0: Finish(running[which % running.Count], Outcome.Succeeded); break;
+                    case 3 when failed.Count > 0: AcknowledgeFailure(failed[which % failed.Count], retry: which % 2 == 0); break;
                 }
 
-                Work();
+                ProcessDueAttempts();
             }
 
             now += 100;
             for (var i = 0; i < 100; i++)
             {
-                Work();
-                if (running.Count > 0) End(running[0], Outcome.Succeeded);
-                if (failed.Count > 0) Answer(failed[0], retry: false);
+                ProcessDueAttempts();
+                if (running.Count > 0) Finish(running[0], Outcome.Succeeded);
+                if (failed.Count > 0) AcknowledgeFailure(failed[0], retry: false);
             }
 
-            Assert.Equal((0, 0, 0), (ledger.Armed, ledger.Running, ledger.Held));
+            Assert.Equal((0, 0, 0), (ledger.ArmedCount, ledger.RunningCount, ledger.AwaitingOverlap));
         }
 
-        private void Work()
+        private void ProcessDueAttempts()
         {
-            while (ledger.NextDecision is { } at && at <= Second(now))
-                foreach (var overlapped in ledger.Decide(Second(now))) Stop(overlapped);
-            while (ledger.TakeNext(Second(now))?.Attempt is { } attempt)
+            while (ledger.NextOverlapDecision is { } at && at <= Second(now))
+                foreach (var overlapped in ledger.DecideOverlaps(Second(now))) Stop(overlapped);
+            while (ledger.StartNextDue(Second(now))?.Attempt is { } attempt)
             {
                 Assert.Empty(running);
                 Assert.DoesNotContain(failed, f => f.RetryPossible && f.Id.Execution != attempt.Id.Execution);
@@ -278,23 +278,23 @@ public sealed class OverlapLedgerSpec
 
         private void Stop(OverlapEnd overlapped)
         {
-            if (ledger.IsRunning(overlapped.Attempt.Id)) End(overlapped.Attempt, overlapped.Outcome);
+            if (ledger.IsRunning(overlapped.Attempt.Id)) Finish(overlapped.Attempt, overlapped.Outcome);
             else ledger.Finish(overlapped.Attempt.Id, Result(overlapped.Outcome));
         }
 
-        private void End(ArmedAttempt attempt, Outcome outcome)
+        private void Finish(ArmedAttempt attempt, Outcome outcome)
         {
             running.RemoveAll(r => r.Id == attempt.Id);
             ledger.Finish(attempt.Id, Result(outcome));
             if (outcome == Outcome.Failed) failed.Add(attempt);
-            else ledger.AcknowledgedByScheduler(attempt.Id);
+            else ledger.RecordSchedulerAck(attempt.Id);
         }
 
-        private void Answer(ArmedAttempt attempt, bool retry)
+        private void AcknowledgeFailure(ArmedAttempt attempt, bool retry)
         {
             failed.Remove(attempt);
             if (retry && attempt is { RetryPossible: true, Id.Number: 1 }) ledger.Arm(Retry((int)(attempt.Id.Execution.Due - Noon).TotalSeconds, now + 2, policy));
-            ledger.AcknowledgedByScheduler(attempt.Id);
+            ledger.RecordSchedulerAck(attempt.Id);
         }
     }
 }

@@ -18,12 +18,12 @@ public sealed class RequestSlotsSpec
     [Fact]
     public void Ramps_up_a_burst_of_slow_requests_while_command_slots_are_full()
     {
-        Burst(story, "command", 300, url: null);
+        StartBurst(story, "command", 300, url: null);
         var began = story.Now;
 
-        Burst(story, "call", 1000, Api);
-        Assert.Equal("waiting on n1 while a burst of requests starts gradually", Reason("call-999"));
-        story.Pass();
+        StartBurst(story, "call", 1000, Api);
+        Assert.Equal("waiting on n1 while a burst of requests starts gradually", WaitReason("call-999"));
+        story.Advance();
 
         var steps = story.Started.Where(start => start.Attempt.Work is HttpWork).CountBy(start => (start.At - began).TotalMilliseconds);
         Assert.Equal([(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)], steps.Select(step => ((int)step.Key, step.Value)));
@@ -33,15 +33,15 @@ public sealed class RequestSlotsSpec
     [Fact]
     public void Runs_fast_calls_200_at_a_time_without_a_pause()
     {
-        Burst(story, "call", 3000, Api);
+        StartBurst(story, "call", 3000, Api);
 
         for (var round = 0; round < 15; round++)
         {
             Assert.Equal(200, story.Running.Count);
-            story.End(_ => true);
+            story.FinishRunning(_ => true);
         }
 
-        Assert.Equal((0, 0), (story.Ledger.Armed, story.Ledger.SlotsInUse));
+        Assert.Equal((0, 0), (story.Ledger.ArmedCount, story.Ledger.SlotsInUse));
     }
 
     [Theory]
@@ -49,22 +49,22 @@ public sealed class RequestSlotsSpec
     [InlineData(3000, 1600, "requests to api hold 1600")]
     public void Hung_requests_leave_room_for_commands_and_other_hosts(int jobs, int held, string reason)
     {
-        for (var i = 0; i < 3000; i++) story.Arm(story.Attempt($"hung-{i % jobs}", Trigger.Manual, Api));
-        story.Pass(2);
+        for (var i = 0; i < 3000; i++) story.Arm(story.CreateAttempt($"hung-{i % jobs}", Trigger.Manual, Api));
+        story.Advance(2);
 
-        Assert.StartsWith($"waiting for a free request slot on n1, {held} of 2000 in use; {reason},", Reason($"hung-{jobs - 1}"));
-        Burst(story, "command", 200, url: null);
-        story.Runs("healthy", 1, "http://other/");
+        Assert.StartsWith($"waiting for a free request slot on n1, {held} of 2000 in use; {reason},", WaitReason($"hung-{jobs - 1}"));
+        StartBurst(story, "command", 200, url: null);
+        story.ArmAndStart("healthy", 1, "http://other/");
         Assert.Equal(held + 201, story.Running.Count);
     }
 
     [Fact]
     public void Starts_a_call_to_another_host_before_the_rest_of_a_burst()
     {
-        Burst(story, "call", 1000, Api);
-        story.Runs("healthy", 1, "http://other/");
+        StartBurst(story, "call", 1000, Api);
+        story.ArmAndStart("healthy", 1, "http://other/");
 
-        story.Pass();
+        story.Advance();
 
         Assert.Equal("healthy", JobOf(story.Started[200].Attempt));
     }
@@ -72,11 +72,11 @@ public sealed class RequestSlotsSpec
     [Fact]
     public void Skips_the_misfires_of_a_hung_request_job()
     {
-        story.Runs("hung", 1200, Api);
+        story.ArmAndStart("hung", 1200, Api);
         for (var second = 0; second < 100; second++)
         {
-            story.Due("hung", Api);
-            story.Pass();
+            story.ArmScheduled("hung", Api);
+            story.Advance();
         }
 
         Assert.Equal((39, 61), (story.Skipped.Count, story.Ledger.AwaitingSlot));
@@ -85,9 +85,9 @@ public sealed class RequestSlotsSpec
     [Fact]
     public void Continues_a_burst_after_the_clock_was_set_back()
     {
-        Burst(story, "call", 201, Api);
+        StartBurst(story, "call", 201, Api);
 
-        Assert.NotNull(story.Ledger.TakeNext(story.Now.AddHours(-1)));
+        Assert.NotNull(story.Ledger.StartNextDue(story.Now.AddHours(-1)));
     }
 
     [Theory]
@@ -95,10 +95,10 @@ public sealed class RequestSlotsSpec
     [InlineData(500)]
     public void A_configured_limit_covers_both_commands_and_requests(int limit)
     {
-        var configured = new SlotsStory(ExecutorCapacity.Of(limit, isConfigured: true, reserved: 0));
+        var configured = new SlotsStory(ExecutorCapacity.Create(limit, isConfigured: true, reserved: 0));
 
-        Burst(configured, "command", 150, url: null);
-        Burst(configured, "call", 1000, Api);
+        StartBurst(configured, "command", 150, url: null);
+        StartBurst(configured, "call", 1000, Api);
 
         Assert.Equal((limit, 0), (configured.Running.Count, configured.Ledger.RequestSlotsInUse));
         Assert.Null(configured.Ledger.NextStart);
@@ -108,7 +108,7 @@ public sealed class RequestSlotsSpec
     [InlineData(ConnectorKind.Kafka, SlotPool.Commands)]
     [InlineData(ConnectorKind.Nats, SlotPool.Requests)]
     public void Kafka_is_the_only_connector_that_takes_a_command_slot(string kind, SlotPool expected) =>
-        Assert.Equal(expected, SlotPools.Of(new ConnectorWork { Connector = kind }));
+        Assert.Equal(expected, SlotPools.ForWork(new ConnectorWork { Connector = kind }));
 
     [Theory]
     [InlineData(400, 1, 1)]
@@ -117,7 +117,7 @@ public sealed class RequestSlotsSpec
     [InlineData(8192, 200, 2000)]
     public void Divides_scarce_file_descriptors_between_the_pools(long limit, int commands, int requests)
     {
-        var capacity = ExecutorCapacity.Of(200, isConfigured: false, reserved: null, new OpenFiles(limit, Open: 383));
+        var capacity = ExecutorCapacity.Create(200, isConfigured: false, reserved: null, new OpenFiles(limit, Open: 383));
 
         Assert.Equal((commands, requests), (capacity.Limit, capacity.Requests!.Limit));
         Assert.Equal((commands < 200, requests < 2000), (capacity.OpenFileLimit == limit, capacity.Requests.OpenFileLimit == limit));
@@ -138,11 +138,11 @@ public sealed class RequestSlotsSpec
         Assert.Equal((usage, percent), (node.SlotUsage(running), node.SlotPercent(running)));
     }
 
-    private static void Burst(SlotsStory story, string prefix, int jobs, string? url)
+    private static void StartBurst(SlotsStory story, string prefix, int jobs, string? url)
     {
-        for (var i = 0; i < jobs; i++) story.Arm(story.Attempt($"{prefix}-{i}", Trigger.Schedule, url));
-        story.Start();
+        for (var i = 0; i < jobs; i++) story.Arm(story.CreateAttempt($"{prefix}-{i}", Trigger.Schedule, url));
+        story.StartDueAttempts();
     }
 
-    private string? Reason(string job) => story.Ledger.WaitReason(JobId.Of(job), "n1");
+    private string? WaitReason(string job) => story.Ledger.GetWaitReason(JobId.Of(job), "n1");
 }

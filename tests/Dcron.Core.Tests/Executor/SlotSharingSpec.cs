@@ -23,12 +23,12 @@ public sealed class SlotSharingSpec
 
         for (var second = 0; second < 220; second++)
         {
-            for (var i = 0; i < hung; i++) story.Due($"hung-{i}", hungUrl);
-            var healthy = story.Due("healthy", healthyUrl);
-            story.Start();
+            for (var i = 0; i < hung; i++) story.ArmScheduled($"hung-{i}", hungUrl);
+            var healthy = story.ArmScheduled("healthy", healthyUrl);
+            story.StartDueAttempts();
             Assert.Contains(healthy.Id, story.Running.Select(a => a.Id));
-            story.End(a => JobOf(a) == "healthy");
-            story.Pass();
+            story.FinishRunning(a => JobOf(a) == "healthy");
+            story.Advance();
         }
 
         Assert.InRange(story.Ledger.AwaitingSlot, 1, hung * 62);
@@ -43,12 +43,12 @@ public sealed class SlotSharingSpec
         StartLine("healthy", "alice");
 
         Assert.Equal("healthy", JobOf(story.Running[^1]));
-        Assert.Contains("crontab lines of mallory hold 160", story.Ledger.WaitReason(JobId.Of("hung-999"), "n1"));
+        Assert.Contains("crontab lines of mallory hold 160", story.Ledger.GetWaitReason(JobId.Of("hung-999"), "n1"));
 
         void StartLine(string job, string user)
         {
-            story.Arm(story.Attempt(job, Trigger.Schedule) with { Work = new ShellWork { Command = "true", User = user }, LineDigest = "digest" });
-            story.Start();
+            story.Arm(story.CreateAttempt(job, Trigger.Schedule) with { Work = new ShellWork { Command = "true", User = user }, LineDigest = "digest" });
+            story.StartDueAttempts();
         }
     }
 
@@ -56,9 +56,9 @@ public sealed class SlotSharingSpec
     public void Lets_a_healthy_job_overlap_itself_while_another_hangs()
     {
         var story = new SlotsStory(Default);
-        story.Runs("hung", 300);
+        story.ArmAndStart("hung", 300);
 
-        story.Runs("healthy", 5);
+        story.ArmAndStart("healthy", 5);
 
         Assert.Equal(5, story.Running.Count(a => JobOf(a) == "healthy"));
     }
@@ -73,9 +73,9 @@ public sealed class SlotSharingSpec
     [InlineData(10, true, 1000, null, 3)]
     public void Gives_one_job_all_of_a_configured_limit_unless_a_reserve_is_set(int limit, bool configured, int? reserved, string? url, int expected)
     {
-        var story = new SlotsStory(ExecutorCapacity.Of(limit, configured, reserved));
+        var story = new SlotsStory(ExecutorCapacity.Create(limit, configured, reserved));
 
-        story.Runs("backfill", 300, url);
+        story.ArmAndStart("backfill", 300, url);
 
         Assert.Equal(expected, story.Running.Count);
     }
@@ -83,13 +83,13 @@ public sealed class SlotSharingSpec
     [Fact]
     public void Gives_a_released_slot_to_the_job_that_holds_the_fewest()
     {
-        var story = new SlotsStory(ExecutorCapacity.Of(3, isConfigured: true, reserved: null));
-        story.Runs("big", 10);
-        story.Pass();
-        story.Runs("small", 1);
+        var story = new SlotsStory(ExecutorCapacity.Create(3, isConfigured: true, reserved: null));
+        story.ArmAndStart("big", 10);
+        story.Advance();
+        story.ArmAndStart("small", 1);
 
         var first = story.Running[0];
-        story.End(a => a.Id == first.Id);
+        story.FinishRunning(a => a.Id == first.Id);
 
         Assert.Equal(["big", "big", "small"], story.Running.Select(JobOf));
     }
@@ -98,16 +98,16 @@ public sealed class SlotSharingSpec
     public void Explains_why_a_job_is_waiting_for_a_slot()
     {
         var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Shared));
-        for (var i = 0; i <= 200; i++) full.Runs($"j{i}", 1);
-        job.Runs("j200", 200);
-        for (var i = 0; i <= 200; i++) host.Runs($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
+        for (var i = 0; i <= 200; i++) full.ArmAndStart($"j{i}", 1);
+        job.ArmAndStart("j200", 200);
+        for (var i = 0; i <= 200; i++) host.ArmAndStart($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
 
         Assert.Equal("waiting for a free slot on n1, 200 of 200 in use", Reason(full));
         Assert.Equal("waiting for a free slot on n1, 160 of 200 in use; this job holds 160, and the rest is reserved for other jobs", Reason(job));
         Assert.EndsWith("160 of 200 in use; requests to api.example:8443 hold 160, and the rest is reserved for other work", Reason(host));
-        Assert.Null(full.Ledger.WaitReason(JobId.Of("j0"), "n1"));
+        Assert.Null(full.Ledger.GetWaitReason(JobId.Of("j0"), "n1"));
 
-        static string? Reason(SlotsStory story) => story.Ledger.WaitReason(JobId.Of("j200"), "n1");
+        static string? Reason(SlotsStory story) => story.Ledger.GetWaitReason(JobId.Of("j200"), "n1");
     }
 
     [Theory]
@@ -116,7 +116,7 @@ public sealed class SlotSharingSpec
     [InlineData(200, 4096, 383, 200)]
     public void Has_only_as_many_slots_as_the_open_file_limit_allows(int maxRunning, long limit, long open, int expected)
     {
-        var capacity = ExecutorCapacity.Of(maxRunning, isConfigured: true, reserved: null, new OpenFiles(limit, open));
+        var capacity = ExecutorCapacity.Create(maxRunning, isConfigured: true, reserved: null, new OpenFiles(limit, open));
 
         Assert.Equal((expected, expected < maxRunning ? limit : (long?)null), (capacity.Limit, capacity.OpenFileLimit));
     }
@@ -125,25 +125,25 @@ public sealed class SlotSharingSpec
     public void Starts_no_ops_without_allocating_even_while_a_job_hangs()
     {
         var story = new SlotsStory(Default);
-        story.Runs("hung", 200);
-        for (var i = 0; i < 1100; i++) story.Arm(story.Attempt($"n{i}", Trigger.Schedule) with { Work = new NoopWork() });
-        for (var i = 0; i < 100; i++) story.Ledger.TakeNext(story.Now);
+        story.ArmAndStart("hung", 200);
+        for (var i = 0; i < 1100; i++) story.Arm(story.CreateAttempt($"n{i}", Trigger.Schedule) with { Work = new NoopWork() });
+        for (var i = 0; i < 100; i++) story.Ledger.StartNextDue(story.Now);
 
         var before = GC.GetAllocatedBytesForCurrentThread();
-        for (var i = 0; i < 1000; i++) story.Ledger.TakeNext(story.Now);
+        for (var i = 0; i < 1000; i++) story.Ledger.StartNextDue(story.Now);
         var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
 
-        Assert.Equal(160 + 1100, story.Ledger.Running);
+        Assert.Equal(160 + 1100, story.Ledger.RunningCount);
         Assert.InRange(allocated, 0, 999);
     }
 
     [Fact]
     public void Random_operations_never_exceed_the_limit_starve_a_job_or_lose_attempts()
     {
-        for (var seed = 0; seed < 200; seed++) Explore(seed);
+        for (var seed = 0; seed < 200; seed++) RunRandomScenario(seed);
     }
 
-    private static void Explore(int seed)
+    private static void RunRandomScenario(int seed)
     {
         var random = new Random(seed);
         var isConfigured = seed % 2 == 0;
@@ -155,28 +155,28 @@ public sealed class SlotSharingSpec
             var job = $"j{random.Next(8)}";
             switch (random.Next(12))
             {
-                case 0: story.Pass(random.Next(1, 50)); break;
-                case 1: story.End(_ => random.Next(4) == 0); break;
+                case 0: story.Advance(random.Next(1, 50)); break;
+                case 1: story.FinishRunning(_ => random.Next(4) == 0); break;
                 case 2 when armed.Count > 0: Disarm(armed[random.Next(armed.Count)].Id); break;
                 case 3 when random.Next(8) == 0: story.Ledger.Capacity = Capacity(); break;
-                case 4: armed.Add(story.Arm(story.Attempt(job, Trigger.Manual) with { Work = new NoopWork() })); break;
-                case 5: armed.Add(story.Arm(story.Attempt(job, Trigger.Manual, Url()))); break;
-                default: armed.Add(story.Arm(story.Attempt(job, Trigger.Schedule, Url()) with { StartBy = story.Now.AddSeconds(random.Next(60, 63)) })); break;
+                case 4: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual) with { Work = new NoopWork() })); break;
+                case 5: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Manual, Url()))); break;
+                default: armed.Add(story.Arm(story.CreateAttempt(job, Trigger.Schedule, Url()) with { StartBy = story.Now.AddSeconds(random.Next(60, 63)) })); break;
             }
 
-            story.Start();
+            story.StartDueAttempts();
             var (capacity, requests) = (story.Ledger.Capacity, isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork));
             Assert.True(story.Running.Count - requests <= Math.Max(before, capacity.Limit), $"seed {seed}: over the limit");
             Assert.True(requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0), $"seed {seed}: over the limit of requests");
-            Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.Armed == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");
-            var reason = story.Ledger.WaitReason(JobId.Of(job), "n1") ?? "";
+            Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.ArmedCount == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");
+            var reason = story.Ledger.GetWaitReason(JobId.Of(job), "n1") ?? "";
             Assert.False(reason.Contains("this job holds 0", StringComparison.Ordinal), $"seed {seed}: {reason}");
         }
 
-        for (var round = 0; round < 1000 && story.Ledger.Armed + story.Running.Count > 0; round++)
+        for (var round = 0; round < 1000 && story.Ledger.ArmedCount + story.Running.Count > 0; round++)
         {
-            story.End(_ => true);
-            story.Pass();
+            story.FinishRunning(_ => true);
+            story.Advance();
         }
 
         var settled = story.Started.Select(s => s.Attempt.Id).Concat(story.Skipped.Select(s => s.Attempt.Id)).Concat(disarmed).ToList();
@@ -185,7 +185,7 @@ public sealed class SlotSharingSpec
 
         ExecutorCapacity Capacity() => Pool() with { Requests = isConfigured ? null : Pool() with { RecentLimit = random.Next(1, 10) } };
 
-        ExecutorCapacity Pool() => ExecutorCapacity.Of(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
+        ExecutorCapacity Pool() => ExecutorCapacity.Create(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
 
         string? Url() => random.Next(2) == 0 ? null : $"http://h{random.Next(3)}/";
 

@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Executor;
 /// <summary>Drives a ledger as an executor would. Attempts run until the test finishes them.</summary>
 internal sealed class SlotsStory(ExecutorCapacity capacity)
 {
-    public static readonly ExecutorCapacity Default = ExecutorCapacity.Of(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
+    public static readonly ExecutorCapacity Default = ExecutorCapacity.Create(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
 
     /// <summary>One pool for all work, with the default size and reserve.</summary>
     public static readonly ExecutorCapacity Shared = Default with { Requests = null };
@@ -27,9 +27,9 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
     public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;
 
     /// <summary>Arms a scheduled attempt that is due now, with the start deadline that the scheduler would set.</summary>
-    public ArmedAttempt Due(string job, string? url = null, CatchUp policy = CatchUp.Latest, string schedule = "* * * * * *")
+    public ArmedAttempt ArmScheduled(string job, string? url = null, CatchUp policy = CatchUp.Latest, string schedule = "* * * * * *")
     {
-        var attempt = Attempt(job, Trigger.Schedule, url) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1) };
+        var attempt = CreateAttempt(job, Trigger.Schedule, url) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1) };
         var definition = new JobDefinition
         {
             Name = JobId.Of(job),
@@ -40,7 +40,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         return Arm(attempt with { StartBy = Misfires.LatestStart(definition, Now) });
     }
 
-    public ArmedAttempt Attempt(string job, Trigger trigger, string? url = null) => new(
+    public ArmedAttempt CreateAttempt(string job, Trigger trigger, string? url = null) => new(
         new AttemptId(new ExecutionId(JobId.Of(job), Now, $"r{++serial}"), "n1", 1), Now, trigger, 1,
         url is null ? new ShellWork { Command = "true" } : new HttpWork { Url = url }, null, TimeSpan.Zero, HistoryPolicy.Default);
 
@@ -50,15 +50,15 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         return attempt;
     }
 
-    public void Runs(string job, int count, string? url = null, Trigger trigger = Trigger.Manual)
+    public void ArmAndStart(string job, int count, string? url = null, Trigger trigger = Trigger.Manual)
     {
-        for (var i = 0; i < count; i++) Arm(Attempt(job, trigger, url));
-        Start();
+        for (var i = 0; i < count; i++) Arm(CreateAttempt(job, trigger, url));
+        StartDueAttempts();
     }
 
-    public void Start()
+    public void StartDueAttempts()
     {
-        while (Ledger.TakeNext(Now) is { } start)
+        while (Ledger.StartNextDue(Now) is { } start)
         {
             Started.Add(start);
             if (start.Attempt.Work is NoopWork) Finish(start.Attempt, Outcome.Succeeded);
@@ -68,7 +68,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
         ConcludeSkipped();
     }
 
-    public void End(Func<ArmedAttempt, bool> which)
+    public void FinishRunning(Func<ArmedAttempt, bool> which)
     {
         foreach (var attempt in Running.Where(which).ToList())
         {
@@ -76,17 +76,17 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
             Finish(attempt, Outcome.Succeeded);
         }
 
-        Start();
+        StartDueAttempts();
     }
 
     /// <summary>Advances the clock, waking the executor only at the times that the ledger requests.</summary>
-    public void Pass(int seconds = 1)
+    public void Advance(int seconds = 1)
     {
         var until = Now.AddSeconds(seconds);
         while (Ledger.NextStart is { } next && next < until)
         {
             Now = Instants.Later(Now, next);
-            Start();
+            StartDueAttempts();
         }
 
         Now = until;
@@ -106,7 +106,7 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
     private void Finish(ArmedAttempt attempt, Outcome outcome)
     {
         Ledger.Finish(attempt.Id, new AttemptResult(outcome, null, "", null, Now));
-        Ledger.AcknowledgedByScheduler(attempt.Id);
-        Ledger.AcknowledgedByHistory(attempt.Id);
+        Ledger.RecordSchedulerAck(attempt.Id);
+        Ledger.RecordHistoryAck(attempt.Id);
     }
 }

@@ -20,7 +20,7 @@ public sealed class OutcomeCheckSpec
     [InlineData(240, AttemptPhase.Unplaced, false, MissReason.LimitFull)]
     public void A_queue_or_limit_wait_becomes_a_problem_after_three_due_times(int now, AttemptPhase phase, bool isInQueue, MissReason? expected)
     {
-        var job = Story.Of(Story.Definition("* * * * *")).At(50).Plan().Job;
+        var job = Story.Create(Story.Definition("* * * * *")).At(50).Plan().Job;
         var open = Assert.Single(job.Open);
         job = job with { Open = [open with { Attempts = [open.Attempts[0] with { Phase = phase }] }] };
 
@@ -35,13 +35,13 @@ public sealed class OutcomeCheckSpec
 
         public DateTimeOffset? FirstUnsettled(JobState job) => null;
 
-        public DateTimeOffset? StartOf(AttemptId attempt) => null;
+        public DateTimeOffset? FindStartTime(AttemptId attempt) => null;
 
         public bool IsWorking(string node) => true;
 
         public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => IsQueued;
 
-        public bool IsLimited(JobDefinition job) => true;
+        public bool HasConcurrencyLimit(JobDefinition job) => true;
 
         public TimeSpan NodeGrace(JobState job) => TimeSpan.Zero;
 

@@ -33,23 +33,23 @@ public sealed class StallDetectorSpec
     [InlineData("Overrun:a Overrun:a Overrun:a Overrun:a Waiting:c", "4 1", "timeout-overrun a")]
     [InlineData("FailedToStart:a", "0 0", "start-failures a")]
     public void Reports_the_cause_of_a_stall_and_the_affected_jobs(string items, string answer, string expected) =>
-        Assert.Equal(expected, Words(Run(30, new World(items, answer))));
+        Assert.Equal(expected, Summarize(RunFor(30, new ClusterState(items, answer))));
 
     [Fact]
     public void The_summary_includes_the_slot_usage() => Assert.Equal(
         "Node n1 is stalled (slots-full): 2 attempts overdue and waiting for a free slot, 4 of 4 in use. Jobs: a",
-        Assert.Single(Run(30, new World("Running:a Waiting:c Waiting:d", "4 2")).Stalls).Summary);
+        Assert.Single(RunFor(30, new ClusterState("Running:a Waiting:c Waiting:d", "4 2")).Stalls).Summary);
 
     [Fact]
     public void Raises_a_stall_after_a_sustained_symptom_and_clears_it_afterwards()
     {
-        var full = new World("Waiting:c", "4 1");
+        var full = new ClusterState("Waiting:c", "4 1");
 
-        Assert.Empty(Run(15, full).Stalls);
-        Assert.Empty(Run(5, full with { Moving = SlotPool.Commands }).Stalls);
-        Assert.Empty(Run(15, full).Stalls);
-        Assert.Equal(Story.Noon.AddSeconds(25), Assert.Single(Run(5, full).Stalls).Since);
-        Assert.Empty(Run(5, new World("", "0 0")).Stalls);
+        Assert.Empty(RunFor(15, full).Stalls);
+        Assert.Empty(RunFor(5, full with { MovingPool = SlotPool.Commands }).Stalls);
+        Assert.Empty(RunFor(15, full).Stalls);
+        Assert.Equal(Story.Noon.AddSeconds(25), Assert.Single(RunFor(5, full).Stalls).Since);
+        Assert.Empty(RunFor(5, new ClusterState("", "0 0")).Stalls);
     }
 
     [Theory]
@@ -57,24 +57,24 @@ public sealed class StallDetectorSpec
     [InlineData(SlotPool.Requests, null)]
     [InlineData(SlotPool.Commands, 0)]
     public void A_moving_queue_is_not_a_stall(SlotPool moving, int? requests) =>
-        Assert.Empty(Run(600, new World("Running:a Waiting:c", "4 1") { Moving = moving, RunningRequests = requests }).Stalls);
+        Assert.Empty(RunFor(600, new ClusterState("Running:a Waiting:c", "4 1") { MovingPool = moving, RunningRequests = requests }).Stalls);
 
     [Theory]
     [InlineData(SlotPool.Commands, SlotPool.Requests, "waiting for a free slot, 4 of 4 in use")]
     [InlineData(SlotPool.Requests, SlotPool.Commands, "waiting for a free request slot, 40 of 40 in use")]
     public void A_full_pool_is_a_stall_while_the_other_one_moves(SlotPool full, SlotPool moving, string expected) => Assert.Equal(
         $"Node n1 is stalled (slots-full): 1 attempt overdue and {expected}. Jobs: a",
-        Assert.Single(Run(30, new World("Running:a Waiting:c", "44 1") { Pool = full, Moving = moving, RunningRequests = 40 }).Stalls).Summary);
+        Assert.Single(RunFor(30, new ClusterState("Running:a Waiting:c", "44 1") { Pool = full, MovingPool = moving, RunningRequests = 40 }).Stalls).Summary);
 
     [Fact]
     public void Running_requests_do_not_fill_the_command_slots() =>
-        Assert.Equal("orders-unconfirmed c", Words(Run(30, new World("Waiting:c", "30 0") { RunningRequests = 30 })));
+        Assert.Equal("orders-unconfirmed c", Summarize(RunFor(30, new ClusterState("Waiting:c", "30 0") { RunningRequests = 30 })));
 
     [Theory]
     [InlineData(-1, "start-failures a")]
     [InlineData(1, "")]
     public void A_later_successful_start_in_any_partition_clears_start_failures(int startedAfter, string expected) =>
-        Assert.Equal(expected, Words(Run(30, new World("FailedToStart:a", "0 0") { LastProcess = LongAgo.AddSeconds(startedAfter) })));
+        Assert.Equal(expected, Summarize(RunFor(30, new ClusterState("FailedToStart:a", "0 0") { LastProcess = LongAgo.AddSeconds(startedAfter) })));
 
     [Theory]
     [InlineData("up", false, "0 0", "no-work-accepted")]
@@ -83,42 +83,42 @@ public sealed class StallDetectorSpec
     [InlineData("up", true, "0 0", "")]
     [InlineData("leaving", false, "0 0", "")]
     public void An_executor_that_takes_no_work_is_stalled_unless_it_is_drained_or_stopping(string status, bool drained, string answer, string expected) =>
-        Assert.Equal(expected, Words(Run(30, new World("", answer) { Accepts = false, Status = status, IsDrained = drained })));
+        Assert.Equal(expected, Summarize(RunFor(30, new ClusterState("", answer) { AcceptsWork = false, Status = status, IsDrained = drained })));
 
     [Fact]
     public void An_unresponsive_partition_is_a_stall_and_keeps_other_stalls_open()
     {
-        var full = new World("Waiting:c", "4 1");
-        Run(30, full);
+        var full = new ClusterState("Waiting:c", "4 1");
+        RunFor(30, full);
 
-        var stalls = Run(35, full with { FirstIsSilent = true }).Stalls;
+        var stalls = RunFor(35, full with { IsFirstPartitionSilent = true }).Stalls;
 
         Assert.Equal([("n1", StallCauses.SlotsFull), ("s", StallCauses.PartitionStuck)], stalls.Select(stall => (stall.Node, stall.Cause)));
-        Assert.Empty(Run(5, new World("", "0 0")).Stalls);
+        Assert.Empty(RunFor(5, new ClusterState("", "0 0")).Stalls);
     }
 
     [Fact]
     public void A_quarantined_job_is_a_stall_of_the_scheduler() =>
-        Assert.Equal("job-quarantined q", Words(Run(30, new World("", "0 0") { Quarantined = [JobId.Of("q")] })));
+        Assert.Equal("job-quarantined q", Summarize(RunFor(30, new ClusterState("", "0 0") { Quarantined = [JobId.Of("q")] })));
 
     [Theory]
     [InlineData(3600)]
     [InlineData(-3600)]
     public void A_clock_jump_raises_no_stall(int seconds)
     {
-        var idle = new World("", "0 0");
-        Run(30, idle);
+        var idle = new ClusterState("", "0 0");
+        RunFor(30, idle);
         now = now.AddSeconds(seconds);
 
         Assert.Empty(detector.Evaluate(now).Stalls);
-        Assert.Empty(Run(5, idle).Stalls);
+        Assert.Empty(RunFor(5, idle).Stalls);
     }
 
     [Fact]
     public void The_report_is_settled_only_after_a_full_detection_period()
     {
-        Assert.False(Run(55, new World("", "0 0")).IsSettled);
-        Assert.True(Run(5, new World("", "0 0")).IsSettled);
+        Assert.False(RunFor(55, new ClusterState("", "0 0")).IsSettled);
+        Assert.True(RunFor(5, new ClusterState("", "0 0")).IsSettled);
     }
 
     [Fact]
@@ -128,48 +128,48 @@ public sealed class StallDetectorSpec
         List<string> probed = [];
         for (var round = 0; round < 3; round++)
         {
-            now += Times.Interval;
-            detector.Note(0, new WorkSample(now) { Items = [.. names.Select(name => new WorkItem(name, JobId.Of("a"), WorkState.Running, LongAgo))] });
-            detector.Note(1, new WorkSample(now));
+            now += Times.SampleInterval;
+            detector.RecordSample(0, new WorkSample(now) { Items = [.. names.Select(name => new WorkItem(name, JobId.Of("a"), WorkState.Running, LongAgo))] });
+            detector.RecordSample(1, new WorkSample(now));
             detector.Evaluate(now);
             probed.AddRange(detector.NodesToProbe);
-            foreach (var name in detector.NodesToProbe) detector.Note(name, new ExecutorProbe(now, new NodeAttempts([], 1, 0, 0)));
+            foreach (var name in detector.NodesToProbe) detector.RecordProbe(name, new ExecutorProbe(now, new NodeAttempts([], 1, 0, 0)));
         }
 
         Assert.Equal(names.Order(StringComparer.Ordinal), probed.Order(StringComparer.Ordinal));
     }
 
-    private static string Words(StallReport report) =>
+    private static string Summarize(StallReport report) =>
         string.Join(' ', report.Stalls.SelectMany(stall => stall.Jobs.Select(job => job.Value).Prepend(stall.Cause)));
 
-    private StallReport Run(int seconds, World world)
+    private StallReport RunFor(int seconds, ClusterState world)
     {
         var report = new StallReport([], IsSettled: false);
         for (var end = now.AddSeconds(seconds); now < end;)
         {
-            detector.Note([world.Node]);
-            if (!world.FirstIsSilent) detector.Note(0, world.FirstSample(now));
-            detector.Note(1, world.SecondSample(now));
-            foreach (var node in detector.NodesToProbe) detector.Note(node, new ExecutorProbe(now, world.Attempts));
-            now += Times.Interval;
+            detector.RecordNodes([world.Node]);
+            if (!world.IsFirstPartitionSilent) detector.RecordSample(0, world.SampleFirstPartition(now));
+            detector.RecordSample(1, world.SampleSecondPartition(now));
+            foreach (var node in detector.NodesToProbe) detector.RecordProbe(node, new ExecutorProbe(now, world.Attempts));
+            now += Times.SampleInterval;
             report = detector.Evaluate(now);
         }
 
         return report;
     }
 
-    private sealed record World(string Items, string Answer)
+    private sealed record ClusterState(string Items, string Answer)
     {
-        public bool Accepts { get; init; } = true;
+        public bool AcceptsWork { get; init; } = true;
         public string Status { get; init; } = "up";
         public bool IsDrained { get; init; }
-        public SlotPool? Moving { get; init; }
+        public SlotPool? MovingPool { get; init; }
         public SlotPool Pool { get; init; }
 
         /// <summary>Null if the node has no request slots.</summary>
         public int? RunningRequests { get; init; }
 
-        public bool FirstIsSilent { get; init; }
+        public bool IsFirstPartitionSilent { get; init; }
         public DateTimeOffset LastProcess { get; init; } = DateTimeOffset.MinValue;
         public ImmutableArray<JobId> Quarantined { get; init; } = [];
 
@@ -183,7 +183,7 @@ public sealed class StallDetectorSpec
 
         public NodeAttempts? Attempts => Answer.Split(' ') is [var running, var queued] ? new([], int.Parse(running), int.Parse(queued), 0) : null;
 
-        public WorkSample FirstSample(DateTimeOffset at) => new(at)
+        public WorkSample SampleFirstPartition(DateTimeOffset at) => new(at)
         {
             Items =
             [
@@ -193,11 +193,11 @@ public sealed class StallDetectorSpec
             Quarantined = Quarantined,
         };
 
-        public WorkSample SecondSample(DateTimeOffset at) => new(at)
+        public WorkSample SampleSecondPartition(DateTimeOffset at) => new(at)
         {
-            Accepting = Accepts ? ["n1"] : [],
-            MovingQueues = Moving is { } pool ? [("n1", pool)] : [],
-            LastProcess = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
+            AcceptingNodes = AcceptsWork ? ["n1"] : [],
+            MovingQueues = MovingPool is { } pool ? [("n1", pool)] : [],
+            LastProcessStarts = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
         };
     }
 }

@@ -13,7 +13,7 @@ namespace Dcron.Core.Tests.Health;
 /// <summary>The job is due each minute, first at 60 s. Work is late after 15 s.</summary>
 public sealed class WorkSamplerSpec
 {
-    private const string Cgroup = "not started: the limits of dcron.executor.limits could not be set in /sys/fs/cgroup: denied";
+    private const string CgroupError = "not started: the limits of dcron.executor.limits could not be set in /sys/fs/cgroup: denied";
 
     private static readonly JobDefinition Minutely = Story.Definition("* * * * *");
     private static readonly Incarnation Process = new(1);
@@ -62,7 +62,7 @@ public sealed class WorkSamplerSpec
 
         Assert.Equal("Running", States(Sample(story.At(140))));
         started.Clear();
-        story.Finishes(story.First(60), Outcome.Succeeded);
+        story.Finish(story.FirstAttempt(60), Outcome.Succeeded);
         Assert.Equal("", States(Sample(story.At(154))));
         Assert.Equal("Waiting", States(Sample(story.At(155))));
     }
@@ -91,10 +91,10 @@ public sealed class WorkSamplerSpec
             case "pause": story.Pause(); break;
             case "delete": story.Delete(); break;
             case "edit": story.Put(Minutely with { Work = new NoopWork() }); break;
-            default: story.Drains("a"); break;
+            default: story.DrainNode("a"); break;
         }
 
-        Assert.True(story.Job.Revoking);
+        Assert.True(story.Job.IsRevoking);
         Assert.Equal(expected, States(Sample(story.At(80))));
     }
 
@@ -106,7 +106,7 @@ public sealed class WorkSamplerSpec
         var story = Armed(Minutely with { Work = isShell ? new ShellWork { Command = "true" } : new HttpWork { Url = "http://api/" } });
 
         Assert.Equal(expected, Assert.Single(Sample(story.At(75)).Items).Pool);
-        sampler.Note(Process, new Report.Started(story.First(60), story.Now), story.Now);
+        sampler.RecordReport(Process, new Report.Started(story.FirstAttempt(60), story.Now), story.Now);
         Assert.Equal(("a", expected), Assert.Single(Sample(story).MovingQueues));
     }
 
@@ -120,44 +120,44 @@ public sealed class WorkSamplerSpec
         Sample(story.At(now));
 
         Report report = what == "started"
-            ? new Report.Started(story.First(60), story.Now)
-            : new Report.Finished(story.First(60), new AttemptResult(Outcome.Skipped, null, "misfire", null, story.Now));
-        sampler.Note(Process, report, story.Now);
+            ? new Report.Started(story.FirstAttempt(60), story.Now)
+            : new Report.Finished(story.FirstAttempt(60), new AttemptResult(Outcome.Skipped, null, "misfire", null, story.Now));
+        sampler.RecordReport(Process, report, story.Now);
 
-        Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains(("a", SlotPools.Of(Minutely.Work))));
+        Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains(("a", SlotPools.ForWork(Minutely.Work))));
         Assert.Empty(Sample(story.At(now + 16)).MovingQueues);
     }
 
     [Theory]
-    [InlineData(Cgroup, "", "FailedToStart")]
+    [InlineData(CgroupError, "", "FailedToStart")]
     [InlineData("not started: the node could not make a pipe: Too many open files", "", "FailedToStart")]
     [InlineData("not started: the program 'x' was not found on node a", "", "")]
     [InlineData("exit code 1", "", "")]
-    [InlineData(Cgroup, "succeeds", "")]
-    [InlineData(Cgroup, "pause", "")]
-    [InlineData(Cgroup, "restart", "")]
+    [InlineData(CgroupError, "succeeds", "")]
+    [InlineData(CgroupError, "pause", "")]
+    [InlineData(CgroupError, "restart", "")]
     public void A_node_start_failure_counts_until_a_success_pause_or_restart(string reason, string then, string expected)
     {
         var story = Armed(Minutely).At(60);
         var failure = new AttemptResult(Outcome.Failed, null, reason, story.Now, story.Now);
-        sampler.Note(Process, new Report.Finished(story.First(60), failure), story.Now);
-        story.EndsAs(story.First(60), failure);
+        sampler.RecordReport(Process, new Report.Finished(story.FirstAttempt(60), failure), story.Now);
+        story.FinishWith(story.FirstAttempt(60), failure);
 
-        if (then == "succeeds") sampler.Note(Process, new Report.Finished(story.First(120), failure with { Outcome = Outcome.Succeeded }), story.Now);
+        if (then == "succeeds") sampler.RecordReport(Process, new Report.Finished(story.FirstAttempt(120), failure with { Outcome = Outcome.Succeeded }), story.Now);
         if (then == "pause") story.Pause();
         if (then == "restart") story.Nodes = [Story.Node("a", 2)];
 
         Assert.Equal(expected, States(Sample(story.At(90))));
     }
 
-    private static Story Armed(JobDefinition job) => Story.Of(job).At(50).Plan();
+    private static Story Armed(JobDefinition job) => Story.Create(job).At(50).Plan();
 
     private static string States(WorkSample sample) => string.Join(' ', sample.Items.Select(item => item.State));
 
     private void Start(Story story, int due)
     {
-        story.Starts(story.First(due));
-        started[story.First(due)] = story.Now;
+        story.MarkStarted(story.FirstAttempt(due));
+        started[story.FirstAttempt(due)] = story.Now;
     }
 
     private WorkSample Sample(Story story, int failover = 0, bool inDoubt = false) =>

@@ -5,8 +5,8 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
 using Dcron.Core.Primitives;
+using Dcron.Core.RunReports;
 using Dcron.Core.Tests.Rules;
 using static Dcron.Core.Tests.Executions.ExecutionSamples;
 
@@ -17,7 +17,7 @@ public sealed class CooldownViewsSpec
 {
     private const string Reason = "cooldown: the previous run, backup.20261124T120000Z, had not finished";
 
-    private static readonly JobDefinition Cooling = Story.Definition("*/5 * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromHours(1) };
+    private static readonly JobDefinition JobWithCooldown = Story.Definition("*/5 * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromHours(1) };
 
     [Theory]
     [InlineData("'schedule':'@hourly','overlap':'skip','cooldown':'10m'", "")]
@@ -40,19 +40,19 @@ public sealed class CooldownViewsSpec
     [Fact]
     public void A_cooldown_needs_format_3_and_excludes_the_fast_path_and_crontab_export()
     {
-        Assert.Equal(("cooldown", "cooldown"), (JobFormats.Format3Feature(Cooling), JobFields.OffFastPath.FirstSet(Cooling)));
-        Assert.Contains("a crontab cannot express overlap, cooldown", CrontabWriter.Write([Cooling], system: false).Text, StringComparison.Ordinal);
+        Assert.Equal(("cooldown", "cooldown"), (JobFormats.FindFormat3Feature(JobWithCooldown), JobFields.OffFastPath.FindFirstSetField(JobWithCooldown)));
+        Assert.Contains("a crontab cannot express overlap, cooldown", CrontabWriter.Write([JobWithCooldown], system: false).Text, StringComparison.Ordinal);
     }
 
     [Fact]
     public void Why_names_a_cooldown_until_it_ends()
     {
-        var job = Job() with { Definition = Cooling, Next = [Noon.AddHours(1)], CooldownUntil = Noon.AddHours(1) };
+        var job = Job() with { Definition = JobWithCooldown, Next = [Noon.AddHours(1)], CooldownUntil = Noon.AddHours(1) };
 
         Assert.Equal(
             ["The job is in its 1h cooldown. Runs due before 2026-11-24T13:00:00Z are skipped."],
-            Why.NotNow(job, CandidateHistory.Empty(job), _ => null, Noon));
-        Assert.Empty(Why.NotNow(job, CandidateHistory.Empty(job), _ => null, Noon.AddHours(1)));
+            WhyExplainer.ExplainBlockers(job, CandidateHistory.Empty(job), _ => null, Noon));
+        Assert.Empty(WhyExplainer.ExplainBlockers(job, CandidateHistory.Empty(job), _ => null, Noon.AddHours(1)));
     }
 
     [Fact]
@@ -60,10 +60,10 @@ public sealed class CooldownViewsSpec
     {
         var (recorded, now) = (Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]), Noon.AddHours(1));
 
-        var entries = Accounting.Of(Job(), recorded, Noon, Noon.AddMinutes(3), now);
+        var entries = Accounting.BuildEntries(Job(), recorded, Noon, Noon.AddMinutes(3), now);
 
-        Assert.Equal([Fate.LeftOut, Fate.LeftOut, Fate.NeverRan], DueFate.Of(Job(), entries, now).Select(due => due.Fate));
-        Assert.Equal([Noon.AddMinutes(3)], BackfillPlan.Of(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList());
+        Assert.Equal([Fate.LeftOut, Fate.LeftOut, Fate.NeverRan], DueFate.FromEntries(Job(), entries, now).Select(due => due.Fate));
+        Assert.Equal([Noon.AddMinutes(3)], BackfillPlan.Create(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList());
     }
 
     // Minutes are relative to the deadline. The last due time before it is at -5.
@@ -77,13 +77,13 @@ public sealed class CooldownViewsSpec
     [InlineData(4000, -2000, -1990, Outcome.Failed, null, false)]
     public void A_deadline_applies_to_the_run_that_started_the_cooldown(int cooldown, int due, int end, Outcome outcome, int? owed, bool overdue)
     {
-        var job = Cooling with { Cooldown = TimeSpan.FromMinutes(cooldown), Expect = new Expectations { DoneBy = new TimeOnly(12, 0) } };
+        var job = JobWithCooldown with { Cooldown = TimeSpan.FromMinutes(cooldown), Expect = new Expectations { DoneBy = new TimeOnly(12, 0) } };
         var last = new LastOutcome(ExecutionId.Scheduled(job.Name, Noon.AddMinutes(due)), outcome, "", Noon.AddMinutes(end));
         var facts = new JobAlertFacts(job, Noon.AddDays(-9), Noon.AddDays(-9), [last]);
 
-        facts = facts with { Owed = ExpectationRules.Owed(facts, Noon, new Dictionary<JobId, JobAlertFacts>()) };
+        facts = facts with { RequiredDueTime = ExpectationRules.FindRequiredDueTime(facts, Noon, new Dictionary<JobId, JobAlertFacts>()) };
 
-        Assert.Equal(owed, (int?)(facts.Owed - Noon)?.TotalMinutes);
+        Assert.Equal(owed, (int?)(facts.RequiredDueTime - Noon)?.TotalMinutes);
         Assert.Equal(overdue, ExpectationRules.WhyOverdue(facts) is not null);
     }
 }

@@ -23,18 +23,18 @@ public sealed class ExecutionFactsSpec
     [InlineData("n1/1 Failed, n1/2 Succeeded", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")]
     [InlineData("n1/1 Failed, n1/2 Succeeded", "", "Succeeded")]
     [InlineData("n1/1 Succeeded", "closed n1/1 Lost", "Succeeded")] // a late result from the node overrides Lost
-    public void Only_a_closed_execution_has_an_outcome_which_combines_all_attempts(string recorded, string known, string told)
+    public void Only_a_closed_execution_has_an_outcome_which_combines_all_attempts(string recorded, string known, string expected)
     {
         var word = known.Split(' ')[0];
-        var view = ExecutionFacts.Of(Recorded(recorded), word == "open" ? Known(known[4..]) : null, word == "closed" ? Known(known[6..]) : null);
+        var view = ExecutionFacts.Merge(Recorded(recorded), word == "open" ? SchedulerView(known[4..]) : null, word == "closed" ? SchedulerView(known[6..]) : null);
 
-        Assert.Equal(told, view is null ? "nothing" : view.Outcome?.ToString() ?? "open");
+        Assert.Equal(expected, view is null ? "nothing" : view.Outcome?.ToString() ?? "open");
     }
 
     [Fact]
     public void Output_that_is_not_recorded_yet_is_null_rather_than_empty()
     {
-        var view = ExecutionFacts.Of(Recorded("n1/1 Failed"), open: null, Known("n1/1 Failed, n1/2 Succeeded"))!;
+        var view = ExecutionFacts.Merge(Recorded("n1/1 Failed"), open: null, SchedulerView("n1/1 Failed, n1/2 Succeeded"))!;
 
         Assert.Equal(["out", null], view.Attempts.Select(a => a.Output));
     }
@@ -46,25 +46,25 @@ public sealed class ExecutionFactsSpec
         for (var seed = 0; seed < 2000; seed++)
         {
             var random = new Random(seed);
-            var attempts = Run(random);
-            var last = Outcomes.Of(attempts);
+            var attempts = RandomAttempts(random);
+            var last = Outcomes.FromAttempts(attempts);
             var (reported, recorded) = (new HashSet<int>(), new HashSet<int>());
             var forgotten = false;
             while (!forgotten)
             {
                 var read = Recorded(attempts.Where((_, i) => recorded.Contains(i)));
-                if (random.Next(2) == 0) Happen();
-                var known = Known(attempts.Where((_, i) => reported.Contains(i)));
+                if (random.Next(2) == 0) ApplyRandomEvent();
+                var known = SchedulerView(attempts.Where((_, i) => reported.Contains(i)));
                 var isClosed = reported.Count == attempts.Count;
-                var view = ExecutionFacts.Of(read, isClosed ? null : known, isClosed && !forgotten ? known : null);
+                var view = ExecutionFacts.Merge(read, isClosed ? null : known, isClosed && !forgotten ? known : null);
 
                 Assert.True(view is not null, $"seed {seed}: it vanished");
                 Assert.True(isClosed ? view.Outcome == last : view.Outcome is null, $"seed {seed}: {view.Outcome} was told of what ends as {last}");
-                Happen();
+                ApplyRandomEvent();
             }
 
             // The scheduler forgets an execution only after the history has all of its attempts.
-            void Happen()
+            void ApplyRandomEvent()
             {
                 var to = random.Next(3);
                 if (to == 0) reported.Add(random.Next(attempts.Count));
@@ -77,21 +77,21 @@ public sealed class ExecutionFactsSpec
     [Fact]
     public void Lists_a_finished_execution_in_order_before_it_is_recorded()
     {
-        var page = ExecutionFacts.PageOf(
-            new Page<RecordedExecution>([At(0, "n1/1 Failed"), At(-2, "n1/1 Succeeded")], "more"),
-            [Known("") with { Id = At(1, "").Id }],
-            [Ended(0, "n1/1 Failed, n1/2 Succeeded"), Ended(-1, "n1/1 TimedOut"), Ended(-9, "n1/1 Lost")], // the last one belongs to a later page
+        var page = ExecutionFacts.BuildPage(
+            new Page<RecordedExecution>([RecordedAt(0, "n1/1 Failed"), RecordedAt(-2, "n1/1 Succeeded")], "more"),
+            [SchedulerView("") with { Id = RecordedAt(1, "").Id }],
+            [EndedAt(0, "n1/1 Failed, n1/2 Succeeded"), EndedAt(-1, "n1/1 TimedOut"), EndedAt(-9, "n1/1 Lost")], // the last one belongs to a later page
             behind: null,
             limit: 10);
 
         Assert.Equal(["open", "Succeeded", "TimedOut", "Succeeded"], page.Items.Select(e => e.Outcome?.ToString() ?? "open"));
-        Assert.Equal(ExecutionCursor.Behind(At(-2, "").Id).ToString(), page.Next);
+        Assert.Equal(ExecutionCursor.After(RecordedAt(-2, "").Id).ToString(), page.Next);
     }
 
     [Fact]
     public void Accounting_includes_a_finished_execution_before_it_is_recorded()
     {
-        var range = ExecutionFacts.Whole(new RecordedRange([At(0, "n1/1 Failed")], []), [Ended(0, "n1/1 Failed, n1/2 Succeeded"), Ended(-1, "n1/1 Lost"), Ended(-9, "n1/1 Lost")], Noon.AddMinutes(-5), Noon);
+        var range = ExecutionFacts.MergeClosedExecutions(new RecordedRange([RecordedAt(0, "n1/1 Failed")], []), [EndedAt(0, "n1/1 Failed, n1/2 Succeeded"), EndedAt(-1, "n1/1 Lost"), EndedAt(-9, "n1/1 Lost")], Noon.AddMinutes(-5), Noon);
 
         Assert.Equal([(Noon.AddMinutes(-1), 1), (Noon, 2)], range.Executions.Select(e => (e.Id.Due, e.Attempts.Length)));
     }
@@ -100,29 +100,29 @@ public sealed class ExecutionFactsSpec
     public void Jitter_is_not_counted_as_lateness_before_the_record_exists()
     {
         var started = new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(81), Noon.AddSeconds(90));
-        var ended = Known("") with { Attempts = [new AttemptView(new AttemptId(Id, "n1", 1), AttemptState.Ended, Noon.AddSeconds(80), started.StartedAt, started)] };
+        var ended = SchedulerView("") with { Attempts = [new AttemptView(new AttemptId(Id, "n1", 1), AttemptState.Ended, Noon.AddSeconds(80), started.StartedAt, started)] };
 
-        var range = ExecutionFacts.Whole(new RecordedRange([], []), [ended], Noon.AddMinutes(-5), Noon);
+        var range = ExecutionFacts.MergeClosedExecutions(new RecordedRange([], []), [ended], Noon.AddMinutes(-5), Noon);
 
-        Assert.Equal(TimeSpan.FromSeconds(1), Lateness.Of(Assert.Single(range.Executions)));
+        Assert.Equal(TimeSpan.FromSeconds(1), Lateness.Compute(Assert.Single(range.Executions)));
     }
 
-    private static List<(string Node, int Number, Outcome Outcome)> Run(Random random)
+    private static List<(string Node, int Number, Outcome Outcome)> RandomAttempts(Random random)
     {
         Outcome[] ends = [Outcome.Succeeded, Outcome.Failed, Outcome.TimedOut, Outcome.Lost];
         return [.. Enumerable.Range(1, random.Next(1, 4)).SelectMany(node => Enumerable.Range(1, random.Next(1, 4)).Select(number => ($"n{node}", number, ends[random.Next(ends.Length)])))];
     }
 
-    private static RecordedExecution At(int minute, string attempts)
+    private static RecordedExecution RecordedAt(int minute, string attempts)
     {
         var id = ExecutionId.Scheduled(Id.Job, Noon.AddMinutes(minute));
         return new RecordedExecution(id, [.. (Recorded(attempts)?.Attempts ?? []).Select(a => a with { Id = a.Id with { Execution = id } })]);
     }
 
-    private static ExecutionView Ended(int minute, string attempts)
+    private static ExecutionView EndedAt(int minute, string attempts)
     {
         var id = ExecutionId.Scheduled(Id.Job, Noon.AddMinutes(minute));
-        return Known(attempts) with { Id = id, Attempts = [.. Known(attempts).Attempts.Select(a => a with { Id = a.Id with { Execution = id } })] };
+        return SchedulerView(attempts) with { Id = id, Attempts = [.. SchedulerView(attempts).Attempts.Select(a => a with { Id = a.Id with { Execution = id } })] };
     }
 
     private static List<(string, int, Outcome)> Parse(string attempts) =>
@@ -136,9 +136,9 @@ public sealed class ExecutionFactsSpec
         return records.IsEmpty ? null : new RecordedExecution(Id, records);
     }
 
-    private static ExecutionView Known(string attempts) => Known(Parse(attempts));
+    private static ExecutionView SchedulerView(string attempts) => SchedulerView(Parse(attempts));
 
-    private static ExecutionView Known(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => new(Id, Trigger.Schedule, 1,
+    private static ExecutionView SchedulerView(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => new(Id, Trigger.Schedule, 1,
         [.. attempts.Select(a => new AttemptView(new AttemptId(Id, a.Node, a.Number), AttemptState.Ended, Noon, Noon, Result(a.Outcome)))]);
 
     private static AttemptResult Result(Outcome outcome) => new(outcome, null, "", Noon, Noon.AddSeconds(1));

@@ -17,15 +17,15 @@ public sealed class LatenessSpec
 
     [Fact]
     public void Lateness_is_that_of_the_first_attempt_that_started() =>
-        Assert.Equal(TimeSpan.FromSeconds(2), Lateness.Of(new RecordedExecution(Execution, [Record(1, toStart: 0, started: null), Record(2, 90, 92), Record(3, 150, 151)])));
+        Assert.Equal(TimeSpan.FromSeconds(2), Lateness.Compute(new RecordedExecution(Execution, [Record(1, toStart: 0, started: null), Record(2, 90, 92), Record(3, 150, 151)])));
 
     // Records of earlier releases have no intended start time.
     [Fact]
     public void Counts_from_the_due_time_without_an_intended_start_time() =>
-        Assert.Equal(TimeSpan.FromSeconds(92), Lateness.Of(new RecordedExecution(Execution, [Record(1, null, 92)])));
+        Assert.Equal(TimeSpan.FromSeconds(92), Lateness.Compute(new RecordedExecution(Execution, [Record(1, null, 92)])));
 
     [Fact]
-    public void Lateness_is_null_if_no_attempt_started() => Assert.Null(Lateness.Of(new RecordedExecution(Execution, [Record(1, 0, null)])));
+    public void Lateness_is_null_if_no_attempt_started() => Assert.Null(Lateness.Compute(new RecordedExecution(Execution, [Record(1, 0, null)])));
 
     [Theory]
     [InlineData(OverlapPolicy.Allow, 20, null, null)]
@@ -40,7 +40,7 @@ public sealed class LatenessSpec
         var job = Story.Definition("@every 60s") with { Overlap = overlap };
         ImmutableArray<LastOutcome> last = [new(Execution, Outcome.Succeeded, "", Noon.AddSeconds(lastEnded))];
 
-        Assert.Equal(At(turn), PendingPlacement.TurnAt(job, last, At(askedForSlot), Noon));
+        Assert.Equal(At(turn), PendingPlacement.GetUnblockedTime(job, last, At(askedForSlot), Noon));
     }
 
     private static AttemptRecord Record(int number, int? toStart, int? started) => new(

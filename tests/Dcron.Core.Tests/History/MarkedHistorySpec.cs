@@ -2,8 +2,8 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
 using Dcron.Core.Primitives;
+using Dcron.Core.RunReports;
 using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.History;
@@ -24,16 +24,16 @@ public sealed class MarkedHistorySpec
     [InlineData(Outcome.Succeeded, 20, 21, Fate.Ran)]
     public void Only_a_rerun_that_began_after_the_mark_overrides_it(Outcome outcome, int planned, int finished, Fate fate)
     {
-        var entries = Accounting.Of(Job, new RecordedRange([Run("r1", "", outcome, planned, finished), Mark("")], []), Due.AddSeconds(-1), Due, Now);
-        var manual = DueFate.OfRun(Job, "m1", [ExecutionViews.Of(Run("r1", "m1", outcome, planned, finished)), ExecutionViews.Of(Mark("m1"))], Now);
+        var entries = Accounting.BuildEntries(Job, new RecordedRange([CreateExecution("r1", "", outcome, planned, finished), Mark("")], []), Due.AddSeconds(-1), Due, Now);
+        var manual = DueFate.ForWorkflowRun(Job, "m1", [ExecutionViews.FromRecord(CreateExecution("r1", "m1", outcome, planned, finished)), ExecutionViews.FromRecord(Mark("m1"))], Now);
 
-        Assert.Equal((fate, fate), (Assert.Single(DueFate.Of(Job, entries, Now)).Fate, manual!.Fate));
+        Assert.Equal((fate, fate), (Assert.Single(DueFate.FromEntries(Job, entries, Now)).Fate, manual!.Fate));
     }
 
     [Fact]
     public void A_backfill_skips_a_marked_due_time()
     {
-        var plan = BackfillPlan.Of(Job, new RecordedRange([Run("", null, Outcome.Skipped, 0, 0), Mark("")], []), Due, Due, Now);
+        var plan = BackfillPlan.Create(Job, new RecordedRange([CreateExecution("", null, Outcome.Skipped, 0, 0), Mark("")], []), Due, Due, Now);
 
         Assert.Equal((0, 1), (plan.Missing.Length, plan.Executed));
     }
@@ -47,13 +47,13 @@ public sealed class MarkedHistorySpec
         Assert.False(StoredReason.IsMark(Outcome.Failed, reason));
     }
 
-    private static RecordedExecution Mark(string place) => Run("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
+    private static RecordedExecution Mark(string place) => CreateExecution("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
 
-    private static RecordedExecution Run(string suffix, string? place, Outcome outcome, int planned, int finished, string reason = "")
+    private static RecordedExecution CreateExecution(string suffix, string? inPlaceOf, Outcome outcome, int planned, int finished, string reason = "")
     {
         var id = new ExecutionId(Job.Definition.Name, Due, suffix);
         var result = new AttemptResult(outcome, null, reason, outcome == Outcome.Skipped ? null : Due.AddMinutes(planned), Due.AddMinutes(finished));
-        var record = new AttemptRecord(new AttemptId(id, "", 1), place is null ? Trigger.Schedule : Trigger.Backfill, 1, result, "", 0, HistoryPolicy.Default);
-        return new RecordedExecution(id, [record with { PlannedAt = Due.AddMinutes(planned), Request = RunRequest.None with { InPlaceOf = place } }]);
+        var record = new AttemptRecord(new AttemptId(id, "", 1), inPlaceOf is null ? Trigger.Schedule : Trigger.Backfill, 1, result, "", 0, HistoryPolicy.Default);
+        return new RecordedExecution(id, [record with { PlannedAt = Due.AddMinutes(planned), Request = RunRequest.None with { InPlaceOf = inPlaceOf } }]);
     }
 }

@@ -5,11 +5,11 @@ using Dcron.Core.Executions;
 using Dcron.Core.Findings;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Night;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
-using static Dcron.Core.Tests.Changes.Scene;
+using Dcron.Core.RunReports;
+using static Dcron.Core.Tests.Changes.ForecastSamples;
 
 namespace Dcron.Core.Tests.History;
 
@@ -17,12 +17,12 @@ namespace Dcron.Core.Tests.History;
 public sealed class WatchedViewsSpec
 {
     private static readonly DateTimeOffset Later = Now.AddMinutes(111);
-    private static readonly ImmutableArray<NodeView> Nodes = With().Nodes;
+    private static readonly ImmutableArray<NodeView> Nodes = ClusterWith().Nodes;
 
     [Fact]
     public void Past_due_times_beyond_the_cursor_are_unreported_and_cannot_be_rerun()
     {
-        var fates = FatesOf(Line("a"));
+        var fates = GetFates(WatchedJob("a"));
 
         Assert.Equal([Fate.Unknown, Fate.Open], fates.Select(due => due.Fate));
         Assert.All(fates, due => Assert.Equal(("Pending", "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason)));
@@ -32,19 +32,19 @@ public sealed class WatchedViewsSpec
     [Fact]
     public void A_due_time_without_a_node_record_is_unknown_rather_than_skipped()
     {
-        var job = Line("a") with { Cursor = Later };
+        var job = WatchedJob("a") with { Cursor = Later };
         var gap = new SkipRecord(job.Definition.Name, Now, Later, "node a has no record of this due time; it may have run", "0 * * * *", null, Later);
 
-        Assert.Equal(["Unknown", "Unknown"], Accounting.Of(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome));
+        Assert.Equal(["Unknown", "Unknown"], Accounting.BuildEntries(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome));
     }
 
     [Fact]
     public void The_run_report_names_each_silent_node()
     {
-        JobView[] jobs = [Line("web1"), Line("web2")];
+        JobView[] jobs = [WatchedJob("web1"), WatchedJob("web2")];
         var chains = new JobChains(name => Array.Find(jobs, job => job.Definition.Name == name));
 
-        var groups = RootCauses.Of([.. jobs.Select(job => FatesOf(job)[0])], chains, _ => null);
+        var groups = RootCauses.GroupByCause([.. jobs.Select(job => GetFates(job)[0])], chains, _ => null);
 
         Assert.Equal(["not reported yet by node web1", "not reported yet by node web2"], groups.Select(group => group.Cause));
     }
@@ -60,9 +60,9 @@ public sealed class WatchedViewsSpec
     {
         NodeView[] nodes = [Nodes[0], Nodes[1] with { Drain = new Drain("b", "", "", Now) }];
 
-        var health = JobsHealth.Of([Job("other", "@hourly"), Line(node, once)], new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes)));
+        var health = JobsHealth.Evaluate([Job("other", "@hourly"), WatchedJob(node, once)], new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes)));
 
-        Assert.Equal(expected, health.Failing.Select(job => $"{job.What}: {job.Finding.Cause}").SingleOrDefault());
+        Assert.Equal(expected, health.Failing.Select(job => $"{job.StatusText}: {job.Finding.Cause}").SingleOrDefault());
     }
 
     [Theory]
@@ -70,28 +70,28 @@ public sealed class WatchedViewsSpec
     [InlineData(true, "No node can run the job: c: it was not connected.")]
     public void Why_names_the_missing_node(bool once, string expected)
     {
-        var job = Line("c", once) with { Next = [Later.AddMinutes(59)] };
+        var job = WatchedJob("c", once) with { Next = [Later.AddMinutes(59)] };
         var roster = Roster.None.Add([new RosterChange(Now, "a", NodeStanding.Able, Nodes[0].Tags)]);
 
-        Assert.StartsWith(expected, Assert.Single(Why.NotNow(job, new CandidateHistory(job, roster, ["api"]), _ => null, Later)));
+        Assert.StartsWith(expected, Assert.Single(WhyExplainer.ExplainBlockers(job, new CandidateHistory(job, roster, ["api"]), _ => null, Later)));
     }
 
     [Fact]
     public void A_drain_affects_only_the_lines_of_that_node()
     {
-        JobView[] jobs = [Line("a"), Line("b")];
+        JobView[] jobs = [WatchedJob("a"), WatchedJob("b")];
 
-        var impact = Assert.Single(Forecast.Of(With(jobs), Proposal.Drain("b", "", ""), Now, cancel: TestContext.Current.CancellationToken));
+        var impact = Assert.Single(Forecast.Compute(ClusterWith(jobs), Proposal.Drain("b", "", ""), Now, cancel: TestContext.Current.CancellationToken));
 
         Assert.Equal(ImpactKind.LosesNode, impact.Kind);
-        Assert.Equal([JobId.Of("php-b")], PinnedJobs.To(Nodes[1], Nodes, jobs));
+        Assert.Equal([JobId.Of("php-b")], PinnedJobs.FindPinnedTo(Nodes[1], Nodes, jobs));
     }
 
     [Fact]
     public void Bulk_changes_can_pause_watched_jobs_but_not_edit_or_delete_them()
     {
-        JobView[] jobs = [Line("a", once: true)];
-        var spread = Spread.Of(With(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
+        JobView[] jobs = [WatchedJob("a", once: true)];
+        var spread = Spread.Compute(ClusterWith(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
 
         Assert.All([Proposal.Edit(jobs, Edit("'timeout': '1m'")), Proposal.Delete(jobs), spread.Proposal], proposal =>
         {
@@ -107,21 +107,21 @@ public sealed class WatchedViewsSpec
     [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
     public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(string outcomes, bool isUpload, string expected)
     {
-        var (all, told, watch) = (outcomes.Split(' '), new List<Alert>(), (Watch?)null);
+        var (all, raised, watch) = (outcomes.Split(' '), new List<Alert>(), (Watch?)null);
         var reconnected = Now.AddHours(all.Length).AddMinutes(30);
-        var job = new JobAlertFacts(Line("a").Definition, isUpload ? reconnected : Now, Now, []);
+        var job = new JobAlertFacts(WatchedJob("a").Definition, isUpload ? reconnected : Now, Now, []);
         foreach (var (i, outcome) in all.Index())
         {
             var at = Now.AddHours(i + 1);
             job = job with { Last = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.Last], FirstUnreported = at.AddHours(1) };
             var now = isUpload ? reconnected : at;
-            var found = JobIncidents.Judge(job, watch, now.AddHours(-1), now);
-            told.AddRange(found.Alerts);
+            var found = JobIncidents.Evaluate(job, watch, now.AddHours(-1), now);
+            raised.AddRange(found.Alerts);
             watch = found.Watches.SingleOrDefault() ?? watch;
-            Assert.True(JobIncidents.Judge(job, watch, now.AddHours(-1), now).IsEmpty, "A new scheduler would repeat it.");
+            Assert.True(JobIncidents.Evaluate(job, watch, now.AddHours(-1), now).IsEmpty, "A new scheduler would repeat it.");
         }
 
-        Assert.Equal(expected, string.Join(' ', told.Select(alert => alert.Kind.Word())));
+        Assert.Equal(expected, string.Join(' ', raised.Select(alert => alert.Kind.ToName())));
     }
 
     [Fact]
@@ -129,16 +129,16 @@ public sealed class WatchedViewsSpec
     {
         var alerts =
             from node in Nodes
-            let job = Line(node.Name).Definition
+            let job = WatchedJob(node.Name).Definition
             let failure = new LastOutcome(new(job.Name, Later, ""), Outcome.Failed, "exit code 1", Later)
-            select Assert.Single(JobIncidents.Judge(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts);
+            select Assert.Single(JobIncidents.Evaluate(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts);
 
-        Assert.Equal("2 jobs failed", AlertWords.Title(Assert.Single(AlertWords.ByReason(alerts)), 0));
+        Assert.Equal("2 jobs failed", AlertWords.Title(Assert.Single(AlertWords.GroupByReason(alerts)), 0));
     }
 
-    private static List<DueFate> FatesOf(JobView job) => [.. DueFate.Of(job, Accounting.Of(job, new RecordedRange([], []), Now, Later, Later), Later)];
+    private static List<DueFate> GetFates(JobView job) => [.. DueFate.FromEntries(job, Accounting.BuildEntries(job, new RecordedRange([], []), Now, Later, Later), Later)];
 
-    private static JobView Line(string node, bool once = false) => Job(
+    private static JobView WatchedJob(string node, bool once = false) => Job(
         $"php-{node}", "0 * * * *",
         $"'crontab': {{'file': '/etc/cron.d/php', 'line': 3, 'nodes': ['{node}'], 'key': 'k', 'digest': 'd', 'once': {(once ? "true" : "false")}}}");
 }

@@ -29,7 +29,7 @@ public sealed class DuePlanSpec
         var lunch = new CalendarDefinition { Name = CalendarId.Of("lunch"), Dates = [new DateOnly(2026, 11, 24)] };
         var excluded = Job("a", "* * * * *").Job with { Calendars = [lunch.Name] };
 
-        AssertPlan([0, 0, 0], [(excluded.Bind(CalendarCatalogue.Of(1, [lunch])), null)], Noon);
+        AssertPlan([0, 0, 0], [(excluded.BindCalendars(CalendarCatalogue.Create(1, [lunch])), null)], Noon);
         AssertPlan([3, 2, 0], [(Job("a", "*/15 * * * *").Job with { ExpiresAt = Noon.AddMinutes(90) }, null)], Noon);
     }
 
@@ -40,7 +40,7 @@ public sealed class DuePlanSpec
         var expected = new int[180];
         foreach (var due in jobs.SelectMany(j => DueTimes.Between(j.Job, Noon, Noon.AddHours(3).AddTicks(-1)))) expected[(int)(due - Noon).TotalMinutes]++;
 
-        var plan = DuePlan.Of(jobs, Noon, TimeSpan.FromMinutes(1), 180, Noon);
+        var plan = DuePlan.Compute(jobs, Noon, TimeSpan.FromMinutes(1), 180, Noon);
 
         Assert.Equal(expected, plan.Counts);
     }
@@ -50,7 +50,7 @@ public sealed class DuePlanSpec
     {
         var jobs = Enumerable.Range(0, 1_000).Select(i => Job("each-" + i, "@every 1m")).Append(Job("a", "*/2 * * * *")).Append(Job("b", "*/3 * * * *"));
 
-        var plan = DuePlan.Of(jobs, Noon, Hour, 1, Noon, most: 60);
+        var plan = DuePlan.Compute(jobs, Noon, Hour, 1, Noon, maxDueTimes: 60);
 
         Assert.Equal(59_000, plan.Counts[0]);
         Assert.Equal(2, plan.JobsLeftOut);
@@ -59,7 +59,7 @@ public sealed class DuePlanSpec
     [Fact]
     public void Omits_a_job_entirely_if_it_exceeds_the_evaluation_limit()
     {
-        var plan = DuePlan.Of([Job("each", "@every 1s"), Job("a", "@manually")], Noon, TimeSpan.FromDays(366), 10, Noon, most: 1_000);
+        var plan = DuePlan.Compute([Job("each", "@every 1s"), Job("a", "@manually")], Noon, TimeSpan.FromDays(366), 10, Noon, maxDueTimes: 1_000);
 
         Assert.Equal((0, 1), (plan.Counts.Sum(), plan.JobsLeftOut));
     }
@@ -70,7 +70,7 @@ public sealed class DuePlanSpec
         var always = new CalendarDefinition { Name = CalendarId.Of("always"), Weekly = [.. Enum.GetValues<DayOfWeek>()] };
         var never = Job("a", "* * * * *").Job with { Calendars = [always.Name] };
 
-        var plan = DuePlan.Of([(never.Bind(CalendarCatalogue.Of(1, [always])), null)], Noon, TimeSpan.FromDays(366), 2_000, Noon);
+        var plan = DuePlan.Compute([(never.BindCalendars(CalendarCatalogue.Create(1, [always])), null)], Noon, TimeSpan.FromDays(366), 2_000, Noon);
 
         Assert.Equal(0, plan.Counts.Sum());
     }
@@ -78,20 +78,20 @@ public sealed class DuePlanSpec
     [Fact]
     public void Stops_when_cancelled()
     {
-        using var left = new CancellationTokenSource();
+        using var cancellation = new CancellationTokenSource();
         IEnumerable<(JobDefinition, Pause?)> Jobs()
         {
             yield return Job("a", "@every 1s");
-            left.Cancel();
+            cancellation.Cancel();
             yield return Job("b", "@every 1s");
         }
 
-        Assert.Throws<OperationCanceledException>(() => DuePlan.Of(Jobs(), Noon, Hour, 1, Noon, cancel: left.Token));
+        Assert.Throws<OperationCanceledException>(() => DuePlan.Compute(Jobs(), Noon, Hour, 1, Noon, cancel: cancellation.Token));
     }
 
     private static void AssertPlan(int[] counts, (JobDefinition, Pause?)[] jobs, DateTimeOffset now)
     {
-        var plan = DuePlan.Of(jobs, Noon, Hour, counts.Length, now);
+        var plan = DuePlan.Compute(jobs, Noon, Hour, counts.Length, now);
         Assert.Equal(counts, plan.Counts);
         Assert.Equal(0, plan.JobsLeftOut);
     }

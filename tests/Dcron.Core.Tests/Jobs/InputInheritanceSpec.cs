@@ -39,11 +39,11 @@ public sealed class InputInheritanceSpec
     [Fact]
     public void Inputs_reach_each_dependent_job_that_declares_them_and_no_other()
     {
-        var chain = Start("dry_run=true note=a", DryRun);
+        var chain = StartChain("dry_run=true note=a", DryRun);
 
-        chain.Ends("first");
+        chain.FinishAll("first");
         Assert.Null(Assert.Single(chain.Find("middle").Open).Overrides);
-        chain.Ends("middle");
+        chain.FinishAll("middle");
 
         Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
     }
@@ -51,13 +51,13 @@ public sealed class InputInheritanceSpec
     [Fact]
     public void Inputs_survive_a_failure_and_a_rerun_in_the_middle_of_the_chain()
     {
-        var chain = Start("dry_run=true", DryRun);
-        chain.Ends("first");
+        var chain = StartChain("dry_run=true", DryRun);
+        chain.FinishAll("first");
         var failed = chain.Find("middle").Open[0].Id;
-        chain.Ends("middle", Outcome.Failed);
+        chain.FinishAll("middle", Outcome.Failed);
 
-        chain.RunAgain(failed);
-        chain.Ends("middle");
+        chain.Rerun(failed);
+        chain.FinishAll("middle");
 
         Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
     }
@@ -65,8 +65,8 @@ public sealed class InputInheritanceSpec
     [Fact]
     public void Inputs_propagate_through_a_skipped_job_and_survive_a_pause()
     {
-        var chain = Start("dry_run=true", DryRun);
-        chain.Ask(new JobCommand.Put(Story.After(AfterOn.Done, AfterJoin.All, "middle") with
+        var chain = StartChain("dry_run=true", DryRun);
+        chain.Ask(new JobCommand.Put(Story.DependentJob(AfterOn.Done, AfterJoin.All, "middle") with
         {
             Name = JobId.Of("last"),
             Inputs = [DryRun],
@@ -75,7 +75,7 @@ public sealed class InputInheritanceSpec
         chain.At(1).Ask(new JobCommand.Pause(JobId.Of("last"), ""));
         chain.Ask(new JobCommand.Run(JobId.Of("first"), "m2") { Overrides = Values("dry_run=true"), Force = true });
 
-        chain.End(chain.Find("first").Open[^1], Outcome.Failed);
+        chain.Finish(chain.Find("first").Open[^1], Outcome.Failed);
         chain.Ask(new JobCommand.Resume(JobId.Of("last")));
 
         Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
@@ -86,21 +86,21 @@ public sealed class InputInheritanceSpec
     [InlineData("db_password=hunter2", "db_password", InputKind.Text, "input 'db_password' cannot be passed on")]
     public void A_dependent_job_is_skipped_rather_than_run_with_its_default(string given, string name, InputKind kind, string reason)
     {
-        var chain = Start(given, new JobInput(name, kind) { Default = "1" });
+        var chain = StartChain(given, new JobInput(name, kind) { Default = "1" });
 
-        chain.Ends("first");
-        chain.Ends("middle");
+        chain.FinishAll("first");
+        chain.FinishAll("middle");
 
-        Assert.Contains(reason, Assert.Single(chain.FatesOf("last", 0, "first")));
+        Assert.Contains(reason, Assert.Single(chain.GetDecisions("last", 0, "first")));
         Assert.DoesNotContain(chain.Events.OfType<JobEvent.ParentEnded>(), end => end.Inputs!.Environment.ContainsValue("hunter2"));
     }
 
-    private static Chain Start(string given, JobInput ofLast)
+    private static Chain StartChain(string given, JobInput lastJobInput)
     {
         var chain = new Chain();
         chain.Ask(new JobCommand.Put(Story.Definition("@manually") with { Name = JobId.Of("first"), Inputs = [DryRun, Note, Password] }));
         chain.PutAfter("middle", "first");
-        chain.Ask(new JobCommand.Put(Story.After(AfterOn.Success, AfterJoin.All, "middle") with { Name = JobId.Of("last"), Inputs = [ofLast] }));
+        chain.Ask(new JobCommand.Put(Story.DependentJob(AfterOn.Success, AfterJoin.All, "middle") with { Name = JobId.Of("last"), Inputs = [lastJobInput] }));
         Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(JobId.Of("first"), "first") { Overrides = Values(given) }));
         return chain;
     }
@@ -108,6 +108,6 @@ public sealed class InputInheritanceSpec
     private static RunOverrides Values(string pairs) => RunOverrides.None with
     {
         Environment = RunOverrides.None.Environment.AddRange(pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries)
-            .Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(JobInput.VariableOf(pair[0]), pair[1]))),
+            .Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(JobInput.ToVariableName(pair[0]), pair[1]))),
     };
 }

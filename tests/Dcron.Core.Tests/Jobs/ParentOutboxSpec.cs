@@ -10,28 +10,28 @@ public sealed class ParentOutboxSpec
     [Fact]
     public void Keeps_each_result_until_every_dependent_job_acknowledges_it()
     {
-        var story = new Story { Followers = [JobId.Of("x"), JobId.Of("y")] };
+        var story = new Story { Dependents = [JobId.Of("x"), JobId.Of("y")] };
         story.Put(Story.Definition("@every 60s"));
         story.At(60).Plan();
-        story.Finishes(story.First(60), Outcome.Failed);
+        story.Finish(story.FirstAttempt(60), Outcome.Failed);
         story.At(120).Plan();
-        story.Finishes(story.First(120), Outcome.Succeeded);
+        story.Finish(story.FirstAttempt(120), Outcome.Succeeded);
 
-        Assert.Equal([(1L, Outcome.Failed, 2), (2L, Outcome.Succeeded, 2)], story.Job.ParentOutbox.Undelivered.Select(u => (u.Number, u.Outcome, u.Followers.Length)));
-        story.Tells("x", 2);
-        story.Tells("y", 1);
-        Assert.Equal([JobId.Of("y")], Assert.Single(story.Job.ParentOutbox.Undelivered).Followers);
+        Assert.Equal([(1L, Outcome.Failed, 2), (2L, Outcome.Succeeded, 2)], story.Job.ParentOutbox.Undelivered.Select(u => (u.Number, u.Outcome, u.Dependents.Length)));
+        story.AcknowledgeDelivery("x", 2);
+        story.AcknowledgeDelivery("y", 1);
+        Assert.Equal([JobId.Of("y")], Assert.Single(story.Job.ParentOutbox.Undelivered).Dependents);
     }
 
     [Fact]
     public void Keeps_at_most_1000_results_for_an_unresponsive_dependent_job()
     {
-        var story = new Story { Followers = [JobId.Of("x")] };
+        var story = new Story { Dependents = [JobId.Of("x")] };
         story.Put(Story.Definition("@every 1s"));
         for (var t = 1; t <= ParentOutbox.MaxUndelivered + 2; t++)
         {
             story.At(t).Plan();
-            story.Finishes(story.First(t), Outcome.Succeeded);
+            story.Finish(story.FirstAttempt(t), Outcome.Succeeded);
         }
 
         Assert.Equal(ParentOutbox.MaxUndelivered, story.Job.ParentOutbox.Undelivered.Length);
@@ -41,16 +41,16 @@ public sealed class ParentOutboxSpec
     [Fact]
     public void A_deleted_job_is_kept_until_its_results_are_acknowledged()
     {
-        var story = new Story { Followers = [JobId.Of("x")] };
+        var story = new Story { Dependents = [JobId.Of("x")] };
         story.Put(Story.Definition("@every 60s"));
         story.At(60).Plan();
-        story.Finishes(story.First(60), Outcome.Succeeded);
+        story.Finish(story.FirstAttempt(60), Outcome.Succeeded);
 
         story.At(61).Delete();
-        story.DisarmsAll();
+        story.DisarmAll();
         Assert.NotNull(story.State);
-        Assert.Null(Planning.WakeAt(story.Job, null, new PlanningContext(story.Now, default, default, [])));
-        story.Tells("x", 1);
+        Assert.Null(Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, [])));
+        story.AcknowledgeDelivery("x", 1);
 
         Assert.Null(story.State);
     }

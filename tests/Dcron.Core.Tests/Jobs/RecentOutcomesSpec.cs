@@ -14,7 +14,7 @@ public sealed class RecentOutcomesSpec
             var recent = all.Aggregate(RecentOutcomes.None, (known, outcome) => known.With(outcome));
 
             Assert.Equal(all.Reverse().Take(20), recent);
-            Assert.Equal(recent, RecentOutcomes.Of(all.Reverse()));
+            Assert.Equal(recent, RecentOutcomes.FromOutcomes(all.Reverse()));
         });
 
     [Fact]
@@ -25,10 +25,10 @@ public sealed class RecentOutcomesSpec
         for (var minute = 1; minute <= 7; minute++)
         {
             story.At(60 * minute).Plan();
-            story.Finishes(story.First(60 * minute), minute is 2 ? Outcome.Failed : Outcome.Succeeded);
+            story.Finish(story.FirstAttempt(60 * minute), minute is 2 ? Outcome.Failed : Outcome.Succeeded);
         }
 
-        Assert.Equal(JobState.LastKept, story.Job.Last.Length);
+        Assert.Equal(JobState.MaxLastOutcomes, story.Job.Last.Length);
         Assert.Equal("Succeeded Succeeded Succeeded Succeeded Succeeded Failed Succeeded", string.Join(' ', story.Job.Recent));
     }
 }

@@ -18,7 +18,7 @@ public sealed class CallRulesSpec
     public void A_connecting_executor_must_match_its_certificate(string name, string role, long process, string tag, string why)
     {
         var node = Web with { Name = name, Process = new Incarnation(process), Tags = Web.Tags.Add("dc", tag) };
-        Assert.Matches(why, CallRules.RefuseCaller(node, new NodeIdentity("c", "web", [role])) ?? "");
+        Assert.Matches(why, LinkAdmissionRules.WhyInvalidNode(node, new NodeIdentity("c", "web", [role])) ?? "");
     }
 
     [Theory]
@@ -28,12 +28,12 @@ public sealed class CallRulesSpec
     [InlineData("on", true, true, null)]
     [InlineData("barred", false, false, true)]
     [InlineData("full", false, false, false)]
-    public void Refuses_a_connection_temporarily_or_permanently_based_on_the_registry(string roll, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
+    public void Refuses_a_connection_temporarily_or_permanently_based_on_the_registry(string registry, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
     {
-        var listed = roll == "full" ? Web with { Process = default, Address = new string('x', ExecutorRegistry.MaxBytes) } : Web;
+        var listed = registry == "full" ? Web with { Process = default, Address = new string('x', ExecutorRegistry.MaxBytes) } : Web;
         var known = ExecutorRegistry.Empty.With(
-            new RegistryChange(0, 1, roll == "empty" ? [] : [listed], roll == "barred" ? [new Bar(Web.Process, "")] : [], []));
-        Assert.Equal(isRefusedForGood, CallRules.Refuse(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal);
+            new RegistryChange(0, 1, registry == "empty" ? [] : [listed], registry == "barred" ? [new BarredExecutor(Web.Process, "")] : [], []));
+        Assert.Equal(isRefusedForGood, LinkAdmissionRules.CheckAgainstRegistry(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal);
     }
 
     [Theory]
@@ -49,11 +49,11 @@ public sealed class CallRulesSpec
         var views = new GatewayViews();
         foreach (var step in story.Split(", "))
         {
-            if (step.Split(' ') is not [var hub, var term, var seen]) views.Closed(step);
-            else views.Note(new GatewayView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
+            if (step.Split(' ') is not [var hub, var term, var seen]) views.OnConnectionClosed(step);
+            else views.RecordView(new GatewayView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
         }
 
-        Assert.Equal(needed, string.Concat(views.Hubs));
+        Assert.Equal(needed, string.Concat(views.Gateways));
     }
 
     [Theory]
@@ -62,7 +62,7 @@ public sealed class CallRulesSpec
     [InlineData(true, 0, false)]
     public void An_executor_may_follow_old_schedulers_that_survived_the_cluster_being_reformed(bool allWereDead, long admittedUnder, bool may)
     {
-        var list = MemberList.First("c", "dcron", new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead });
-        Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayFollowOthers(list));
+        var list = MemberList.CreateInitial("c", "dcron", new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead });
+        Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayHaveLeaseFromOldCluster(list));
     }
 }

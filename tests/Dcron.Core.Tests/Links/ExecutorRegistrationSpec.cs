@@ -10,10 +10,10 @@ public sealed class ExecutorRegistrationSpec
     internal static readonly LinkedNode Web =
         new(new Incarnation(1L << 40), "web", "", ImmutableSortedDictionary<string, string>.Empty, "1", TimeSpan.FromSeconds(3));
 
-    private static readonly LinkedNode Next = Web with { Process = new Incarnation(1L << 41) };
+    private static readonly LinkedNode Successor = Web with { Process = new Incarnation(1L << 41) };
 
-    private readonly List<Absence> ends = [];
-    private ExecutorRegistration call = New();
+    private readonly List<Absence> removals = [];
+    private ExecutorRegistration registration = CreateRegistration();
     private Incarnation? route;
     private int second;
 
@@ -52,8 +52,8 @@ public sealed class ExecutorRegistrationSpec
         Admit(Web);
         foreach (var part in story.Split(", "))
         {
-            if (part.Split(' ') is [var hubs, var seconds]) Pass(hubs, int.Parse(seconds));
-            else TakeOver();
+            if (part.Split(' ') is [var hubs, var seconds]) Advance(hubs, int.Parse(seconds));
+            else FailOver();
         }
 
         Assert.Equal(expected, Standing);
@@ -62,10 +62,10 @@ public sealed class ExecutorRegistrationSpec
     [Fact]
     public void Waits_for_the_lease_of_the_executor_if_it_is_longer()
     {
-        Admit(Web with { Warrant = TimeSpan.FromSeconds(20) });
-        Pass("MMM", 27);
+        Admit(Web with { Lease = TimeSpan.FromSeconds(20) });
+        Advance("MMM", 27);
         Assert.Equal("barred", Standing);
-        Pass("MMM", 1);
+        Advance("MMM", 1);
         Assert.Equal("gone", Standing);
     }
 
@@ -75,77 +75,77 @@ public sealed class ExecutorRegistrationSpec
     public void A_new_process_takes_a_name_only_if_the_old_one_is_unreachable(string hubs, bool isReplaced)
     {
         Admit(Web);
-        Pass(hubs, 1, new LinkCall(Next, 0, 0));
-        Assert.Equal((isReplaced ? Next : Web).Process, call.Roll.Admitted["web"].Process);
+        Advance(hubs, 1, new LinkCall(Successor, 0, 0));
+        Assert.Equal((isReplaced ? Successor : Web).Process, registration.Registry.Admitted["web"].Process);
         Assert.Equal(isReplaced, Standing == "barred");
     }
 
     [Fact]
     public void Admits_only_one_of_two_executors_with_the_same_name()
     {
-        Pass("HHH", 3, new LinkCall(Web, 0, 0), new LinkCall(Next, 0, 0));
-        Assert.Single(call.Roll.Nodes);
+        Advance("HHH", 3, new LinkCall(Web, 0, 0), new LinkCall(Successor, 0, 0));
+        Assert.Single(registration.Registry.Nodes);
     }
 
     [Fact]
     public void Bars_a_removed_executor_that_returns_and_never_reuses_a_ticket()
     {
         Admit(Web);
-        var admitted = call.Roll.Nodes[Web.Process];
-        Pass("MMM", 11);
-        TakeOver();
-        Pass("MMM", 1, new LinkCall(admitted, 1, 0));
-        Assert.Equal("the cluster continued without it", call.Roll.Barred[Web.Process]);
-        Assert.NotEqual(admitted.Ticket, call.Roll.Nodes[Web.Process].Ticket);
+        var admitted = registration.Registry.Nodes[Web.Process];
+        Advance("MMM", 11);
+        FailOver();
+        Advance("MMM", 1, new LinkCall(admitted, 1, 0));
+        Assert.Equal("the cluster continued without it", registration.Registry.Barred[Web.Process]);
+        Assert.NotEqual(admitted.Ticket, registration.Registry.Nodes[Web.Process].Ticket);
     }
 
     [Fact]
     public void Bars_an_executor_that_has_seen_a_later_term_than_the_store()
     {
         Admit(Web);
-        Pass("MMM", 1, new LinkCall(Web with { Ticket = 1 }, Term: 8, 0));
-        Assert.Contains("restore", call.Roll.Barred[Web.Process]);
+        Advance("MMM", 1, new LinkCall(Web with { Ticket = 1 }, Term: 8, 0));
+        Assert.Contains("restore", registration.Registry.Barred[Web.Process]);
     }
 
     private string Standing
     {
         get
         {
-            if (ends is [var end]) return end.StoppedBy is null ? "gone" : "stopped";
-            if (call.Roll.Barred.ContainsKey(Web.Process)) return "barred";
+            if (removals is [var end]) return end.StoppedBy is null ? "gone" : "stopped";
+            if (registration.Registry.Barred.ContainsKey(Web.Process)) return "barred";
 
             return route is { } hub ? $"by {hub}" : "unheard";
         }
     }
 
-    private static ExecutorRegistration New() => new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
+    private static ExecutorRegistration CreateRegistration() => new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
 
-    private void Admit(LinkedNode node) => Pass("HHH", 2, new LinkCall(node, 0, 0));
+    private void Admit(LinkedNode node) => Advance("HHH", 2, new LinkCall(node, 0, 0));
 
-    private void TakeOver()
+    private void FailOver()
     {
-        var whole = call.Roll.Whole();
-        call = New();
-        call.Apply(whole);
+        var whole = registration.Registry.ToFullChange();
+        registration = CreateRegistration();
+        registration.Apply(whole);
     }
 
-    private void Pass(string hubs, int seconds, params ImmutableArray<LinkCall> calls)
+    private void Advance(string gateways, int seconds, params ImmutableArray<LinkCall> calls)
     {
-        call.Await(hubs.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index)));
+        registration.SetGateways(gateways.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index)));
         for (var end = second + seconds; second < end; second++)
         {
-            call.Tick();
-            foreach (var (index, how) in hubs.Index().Where(hub => hub.Item != '?'))
+            registration.Tick();
+            foreach (var (index, how) in gateways.Index().Where(hub => hub.Item != '?'))
             {
                 ImmutableArray<Absence> absent = how is 'H' or 'D' ? [] : [new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')];
-                call.Note(
-                    new ConnectionsReport(new Incarnation(index), how == 'B' ? 1 : call.Roll.Version, calls, absent, how == 'D' ? [new(Web.Process, "")] : []));
+                registration.RecordReport(
+                    new ConnectionsReport(new Incarnation(index), how == 'B' ? 1 : registration.Registry.Version, calls, absent, how == 'D' ? [new(Web.Process, "")] : []));
             }
 
-            foreach (var (_, hub) in call.TakeRoutes()) route = hub;
-            if (call.Decide(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step) continue;
-            call.Apply(step.Change);
-            ends.AddRange(step.Ends);
+            foreach (var (_, hub) in registration.TakeChangedRoutes()) route = hub;
+            if (registration.DecideNextChange(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step) continue;
+            registration.Apply(step.Change);
+            removals.AddRange(step.Removals);
         }
     }
 }

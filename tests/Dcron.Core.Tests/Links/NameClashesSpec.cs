@@ -11,27 +11,27 @@ public sealed class NameClashesSpec
     [Fact]
     public void Reports_a_duplicate_node_name_until_the_duplicate_stops_connecting()
     {
-        Pass(30, isCalling: true);
+        Advance(30, isCalling: true);
         Assert.Contains("10.0.0.7", clashes.Problems["web"], StringComparison.Ordinal);
 
-        Pass(11, isCalling: false);
+        Advance(11, isCalling: false);
         Assert.Empty(clashes.Problems);
     }
 
     [Fact]
     public void Ignores_the_successor_of_a_crashed_process()
     {
-        Pass(Timeouts.Broken, isCalling: true);
-        Pass(5, isCalling: false);
+        Advance(Timeouts.Broken, isCalling: true);
+        Advance(5, isCalling: false);
 
         Assert.Empty(clashes.Problems);
     }
 
-    private void Pass(int seconds, bool isCalling)
+    private void Advance(int seconds, bool isCalling)
     {
         for (var second = 0; second < seconds; second++)
         {
-            if (isCalling) clashes.NoteRefusal("web", "10.0.0.7");
+            if (isCalling) clashes.RecordRefusal("web", "10.0.0.7");
             clashes.Tick();
         }
     }

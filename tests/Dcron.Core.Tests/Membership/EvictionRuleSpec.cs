@@ -26,7 +26,7 @@ public sealed class EvictionRuleSpec
         var schedulers = Words(known).Select(w => new KnownScheduler(w[..2], IsDown: w[2..] == ":down", IsReachable: w[2..] != ":unreachable"));
         var answers = Words(answered).Select(w => new MembershipAnswer(w[1..], IsMember: w[0] == '+'));
 
-        Assert.Equal(verdict, EvictionRule.Judge([.. schedulers], [.. answers], isQuarantined));
+        Assert.Equal(verdict, EvictionRule.Decide([.. schedulers], [.. answers], isQuarantined));
     }
 
     private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);

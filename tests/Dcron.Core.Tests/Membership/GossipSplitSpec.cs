@@ -1,5 +1,5 @@
 using Dcron.Core.Membership;
-using static Dcron.Core.Tests.Membership.ListStory;
+using static Dcron.Core.Tests.Membership.MembershipStory;
 
 namespace Dcron.Core.Tests.Membership;
 
@@ -11,35 +11,35 @@ public sealed class GossipSplitSpec
     [Fact]
     public void The_first_node_downs_a_node_missing_from_gossip_without_releasing_its_work()
     {
-        var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A) }.Beats(B, moves: true);
+        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
 
-        Assert.Null(story.Until(10));
+        Assert.Null(story.RunUntilStep(10));
 
-        var list = Assert.IsType<MembershipStep.Write>(story.Until(2)?.Step).Next;
+        var list = Assert.IsType<MembershipStep.Write>(story.RunUntilStep(2)?.Step).Next;
         Assert.Equal([A], list.Members);
-        Assert.Equal(ListChange.LostContact, list.TakingOut(B.Process)?.Why);
-        Assert.False(list.IsFree(B.Process));
+        Assert.Equal(ListChange.LostContactReason, list.FindDowning(B.Process)?.Why);
+        Assert.False(list.CanReassignWork(B.Process));
     }
 
     [Fact]
     public void A_node_stops_if_its_gossip_lacks_the_first_node()
     {
-        var story = new ListStory(A) { List = ListOf(B, A), Gossip = Sees(A) }.Beats(B, moves: true);
+        var story = new MembershipStory(A) { Table = TableWith(B, A), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
 
-        Assert.Null(story.Until(10));
+        Assert.Null(story.RunUntilStep(10));
 
-        Assert.StartsWith("the cluster has split", Assert.IsType<MembershipStep.End>(story.Until(2)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith("the cluster has split", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_node_that_appears_late_in_gossip_stays_a_member()
     {
-        var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A) }.Beats(B, moves: true);
-        Assert.Null(story.Until(9));
+        var story = new MembershipStory(A) { Table = TableWith(A, B), Gossip = GossipWith(A) }.SetHeartbeat(B, moves: true);
+        Assert.Null(story.RunUntilStep(9));
 
-        story.Gossip = Sees(A, B);
+        story.Gossip = GossipWith(A, B);
 
-        Assert.Null(story.Until(60));
+        Assert.Null(story.RunUntilStep(60));
     }
 
     [Fact]
@@ -47,9 +47,9 @@ public sealed class GossipSplitSpec
     {
         var story = JoiningBesideAnExecutor();
 
-        Assert.Null(story.Until(29));
+        Assert.Null(story.RunUntilStep(29));
 
-        Assert.StartsWith("it is still joining", Assert.IsType<MembershipStep.End>(story.Until(2)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith("it is still joining", Assert.IsType<MembershipStep.StopProcess>(story.RunUntilStep(2)?.Step).Why, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -59,24 +59,24 @@ public sealed class GossipSplitSpec
 
         story.Gossip = story.Gossip with { Silent = null };
 
-        Assert.Null(story.Until(60));
+        Assert.Null(story.RunUntilStep(60));
     }
 
     [Fact]
     public void The_joining_timeout_restarts_after_a_store_outage()
     {
         var story = JoiningBesideAnExecutor();
-        Assert.Null(story.Until(20));
+        Assert.Null(story.RunUntilStep(20));
 
-        story.WithoutStore(60);
+        story.SimulateStoreOutage(60);
 
-        Assert.Null(story.Until(29));
+        Assert.Null(story.RunUntilStep(29));
     }
 
-    private static ListStory JoiningBesideAnExecutor()
+    private static MembershipStory JoiningBesideAnExecutor()
     {
-        var self = new SeenNode(B, Schedules: true, KeepsList: true, SeenStatus.Joining);
-        var executor = new SeenNode(Node("e"), Schedules: false, KeepsList: false, SeenStatus.Up);
-        return new ListStory(B) { List = ListOf(B), Gossip = new([self, executor], []) };
+        var self = new SeenNode(B, IsScheduler: true, UsesMembershipTable: true, SeenStatus.Joining);
+        var executor = new SeenNode(Node("e"), IsScheduler: false, UsesMembershipTable: false, SeenStatus.Up);
+        return new MembershipStory(B) { Table = TableWith(B), Gossip = new([self, executor], []) };
     }
 }

@@ -1,51 +1,51 @@
 using Dcron.Core.Membership;
-using static Dcron.Core.Tests.Membership.ListStory;
+using static Dcron.Core.Tests.Membership.MembershipStory;
 
 namespace Dcron.Core.Tests.Membership;
 
 /// <summary>A cluster that was rolled back to a release without a membership table is alive, although its table has no heartbeats.</summary>
 public sealed class SecondUpgradeSpec
 {
-    private static readonly ListedNode A = Node("a"), Again = Node("a", 2), Old = Node("b");
+    private static readonly ListedNode A = Node("a"), Restarted = Node("a", 2), LegacyNode = Node("b");
 
     [Fact]
     public void The_first_upgraded_node_joins_the_seeds_and_takes_over_the_table()
     {
-        var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
+        var story = new MembershipStory(Restarted, LegacyNode.Address) { Table = TableAfterRollback() };
 
-        Assert.Equal([Old.Address], Assert.IsType<MembershipStep.Join>(story.Until(1)?.Step).Addresses);
-        story.Gossip = BesideTheOld(Again);
+        Assert.Equal([LegacyNode.Address], Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1)?.Step).Addresses);
+        story.Gossip = GossipWithLegacyNode(Restarted);
 
-        Assert.Equal([Again], Assert.IsType<MembershipStep.Write>(story.Until(1)?.Step).Next.Members);
+        Assert.Equal([Restarted], Assert.IsType<MembershipStep.Write>(story.RunUntilStep(1)?.Step).Next.Members);
     }
 
     [Fact]
     public void Founds_a_cluster_only_after_repeated_unanswered_joins()
     {
-        var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
+        var story = new MembershipStory(Restarted, LegacyNode.Address) { Table = TableAfterRollback() };
 
-        for (var asked = 0; asked < 4; asked++) Assert.IsType<MembershipStep.Join>(story.Until(6)?.Step);
+        for (var asked = 0; asked < 4; asked++) Assert.IsType<MembershipStep.Join>(story.RunUntilStep(6)?.Step);
 
-        Assert.IsType<MembershipStep.Write>(story.Until(6)?.Step);
+        Assert.IsType<MembershipStep.Write>(story.RunUntilStep(6)?.Step);
     }
 
     [Fact]
     public void Tries_the_seeds_even_if_all_nodes_were_stopped_for_the_rollback()
     {
-        var adopted = MemberList.First("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.Adopted, default, [A]));
-        var story = new ListStory(Again, Old.Address) { List = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };
+        var adopted = MemberList.CreateInitial("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.AdoptedReason, default, [A]));
+        var story = new MembershipStory(Restarted, LegacyNode.Address) { Table = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };
 
-        Assert.IsType<MembershipStep.Join>(story.Until(1)?.Step);
+        Assert.IsType<MembershipStep.Join>(story.RunUntilStep(1)?.Step);
     }
 
-    private static GossipView BesideTheOld(ListedNode node) => new([.. Sees(node).Nodes, new(Old, Schedules: true, KeepsList: false, SeenStatus.Up)], []);
+    private static GossipView GossipWithLegacyNode(ListedNode node) => new([.. GossipWith(node).Nodes, new(LegacyNode, IsScheduler: true, UsesMembershipTable: false, SeenStatus.Up)], []);
 
-    private static MemberList LeftToTheOld()
+    private static MemberList TableAfterRollback()
     {
-        var last = new ListStory(A) { List = ListOf(A, Old), Gossip = BesideTheOld(A) };
-        last.Until(1);
-        last.Keeper.HasLeft();
+        var last = new MembershipStory(A) { Table = TableWith(A, LegacyNode), Gossip = GossipWithLegacyNode(A) };
+        last.RunUntilStep(1);
+        last.Coordinator.MarkLeft();
         last.Gossip = GossipView.None;
-        return Assert.IsType<MembershipStep.Write>(last.Until(1)?.Step).Next;
+        return Assert.IsType<MembershipStep.Write>(last.RunUntilStep(1)?.Step).Next;
     }
 }

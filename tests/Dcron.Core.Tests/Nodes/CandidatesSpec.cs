@@ -17,7 +17,7 @@ public sealed class CandidatesSpec
     [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "it had not yet reported to the new active scheduler")]
     public void Explains_why_a_node_is_not_a_candidate(string tags, NodeStanding standing, string? reason)
     {
-        var candidates = Of(Gpu, Node("n1", tags, standing));
+        var candidates = FindCandidates(Gpu, Node("n1", tags, standing));
 
         Assert.Equal(reason is null ? ["n1"] : [], candidates.Names);
         Assert.Equal(reason, candidates.Others.SingleOrDefault()?.Reason);
@@ -26,35 +26,35 @@ public sealed class CandidatesSpec
     [Fact]
     public void Omits_departed_nodes_and_lists_nodes_without_the_executor_role()
     {
-        var candidates = Candidates.Of(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)), ["s1", "n1"], _ => null);
+        var candidates = Candidates.Evaluate(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)), ["s1", "n1"], _ => null);
 
         Assert.Equal(["n1"], candidates.Names);
-        Assert.Equal([new NoCandidate("s1", "it does not have the executor role")], candidates.Others);
+        Assert.Equal([new RejectedCandidate("s1", "it does not have the executor role")], candidates.Others);
     }
 
     [Fact]
     public void Excludes_nodes_that_a_retry_must_avoid()
     {
-        var candidates = Candidates.Of(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "")), [], n => n == "n1" ? "attempt 1 ran there" : null);
+        var candidates = Candidates.Evaluate(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "")), [], n => n == "n1" ? "attempt 1 ran there" : null);
 
         Assert.Equal(["n2"], candidates.Names);
-        Assert.Equal([new NoCandidate("n1", "attempt 1 ran there")], candidates.Others);
+        Assert.Equal([new RejectedCandidate("n1", "attempt 1 ran there")], candidates.Others);
     }
 
     [Fact]
     public void Lists_a_limited_number_of_candidates_but_counts_all()
     {
-        var candidates = Of(Target.AnyOneNode, [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]);
+        var candidates = FindCandidates(Target.AnyOneNode, [.. Enumerable.Range(100, 50).Select(i => Node($"n{i}", ""))]);
 
-        Assert.Equal((Candidates.MaxTold, 50, 0), (candidates.Names.Length, candidates.Count, candidates.OtherCount));
+        Assert.Equal((Candidates.MaxListed, 50, 0), (candidates.Names.Length, candidates.Count, candidates.OtherCount));
         Assert.Equal("n100", candidates.Names[0]);
     }
 
     [Fact]
     public void Lists_required_tags_that_no_node_has()
     {
-        Assert.Equal(["gpu=yes"], Candidates.TagsNobodyHas(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=no")]));
-        Assert.Empty(Candidates.TagsNobodyHas(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=yes")]));
+        Assert.Equal(["gpu=yes"], Candidates.FindUnmatchedTags(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=no")]));
+        Assert.Empty(Candidates.FindUnmatchedTags(Gpu, [Node("n1", "dc=eu"), Node("n2", "gpu=yes")]));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class CandidatesSpec
         var differs = Assert.Single(found);
         Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and reload or restart the ones you change",
             differs.Text);
-        Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes", differs.OfNode("n3"));
+        Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes", differs.DescribeForNode("n3"));
         Assert.True(differs.Concerns("n1"));
         Assert.False(differs.Concerns("old"));
     }
@@ -77,12 +77,12 @@ public sealed class CandidatesSpec
     {
         string[] roles = [.. NodeRoles.Encode(["executor"], "n1", Settings("dc=eu"), Settings("dcron.limits.labels=pool=db:4"))];
 
-        Assert.Equal(["executor"], NodeRoles.PartsOf(roles));
+        Assert.Equal(["executor"], NodeRoles.RolesOf(roles));
         Assert.Equal(("n1", "eu", "pool=db:4"), (NodeRoles.NameOf(roles), NodeRoles.TagsOf(roles)["dc"], NodeRoles.SettingsOf(roles)["dcron.limits.labels"]));
         Assert.Single(NodeRoles.TagsOf(roles));
     }
 
-    private static Candidates Of(Target target, params RosterChange[] nodes) => Candidates.Of(target, Roster(nodes), [], _ => null);
+    private static Candidates FindCandidates(Target target, params RosterChange[] nodes) => Candidates.Evaluate(target, Roster(nodes), [], _ => null);
 
     private static SortedDictionary<string, RosterChange> Roster(params RosterChange[] nodes) => new(nodes.ToDictionary(n => n.Node), StringComparer.Ordinal);
 

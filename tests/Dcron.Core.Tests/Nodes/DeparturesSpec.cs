@@ -10,7 +10,7 @@ public sealed class DeparturesSpec
     [InlineData("s1 e2", "e2", null)]
     [InlineData("s1 e2", "s1", "'s1' is the only scheduler node that is up")]
     [InlineData("s1 s2!", "s1", "'s1' is the only scheduler node that is up")]
-    public void Explains_why_a_node_should_not_leave(string cluster, string node, string? why) => Says(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
+    public void Explains_why_a_node_should_not_leave(string cluster, string node, string? why) => AssertReason(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2 s3!", "s3", null)]
@@ -20,7 +20,7 @@ public sealed class DeparturesSpec
     [InlineData("s1 s2!", "s2", "1 of 2 scheduler nodes are unreachable")]
     [InlineData("s1 s2! e3!", "e3", null)]
     public void Explains_why_nodes_should_not_be_downed(string cluster, string down, string? why) =>
-        Says(why, Departures.WhyNotDown([.. down.Split(' ').Select(n => Find(cluster, n))], Nodes(cluster)));
+        AssertReason(why, Departures.WhyNotDown([.. down.Split(' ').Select(n => Find(cluster, n))], Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2", 0, null)]
@@ -28,18 +28,18 @@ public sealed class DeparturesSpec
     [InlineData("s1 e2", 0, "No standby scheduler node")]
     [InlineData("s1 s2!", 0, "No standby scheduler node")]
     public void Explains_why_the_scheduler_should_not_hand_over(string cluster, int running, string? why) =>
-        Says(why, Departures.WhyNotHandOver(Find(cluster, "s1") with { Running = running }, Nodes(cluster)));
+        AssertReason(why, Departures.WhyNotHandOver(Find(cluster, "s1") with { Running = running }, Nodes(cluster)));
 
     [Theory]
     [InlineData(3, null)]
     [InlineData(2, "it has running attempts (1)")]
     public void Adoptable_commands_do_not_block_a_handover(int adoptable, string? why) =>
-        Says(why, Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2")));
+        AssertReason(why, Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2")));
 
-    private static void Says(string? expected, string? said)
+    private static void AssertReason(string? expected, string? actual)
     {
-        if (expected is null) Assert.Null(said);
-        else Assert.Contains(expected, said);
+        if (expected is null) Assert.Null(actual);
+        else Assert.Contains(expected, actual);
     }
 
     // "s1" is a scheduler node, and "e2!" is an unreachable executor.

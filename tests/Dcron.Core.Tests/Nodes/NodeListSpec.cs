@@ -19,7 +19,7 @@ public sealed class NodeListSpec
                 else if (plain.Remove(name)) indexed.Remove(name);
                 Assert.Equal(plain.GetValueOrDefault(name), indexed.Find(new Incarnation(step)));
                 foreach (var wanted in Enumerable.Range(0, 9).Select(Tags))
-                    Assert.Equal(plain.Values.Where(node => Targeting.Matches(new Target(wanted, null), node)), indexed.With(wanted));
+                    Assert.Equal(plain.Values.Where(node => Targeting.Matches(new Target(wanted, null), node)), indexed.WithTags(wanted));
             }
         },
         iter: 20);
@@ -32,7 +32,7 @@ public sealed class NodeListSpec
         var nodes = new NodeList();
         for (var i = 0; i < 5000; i++) nodes.Set(new NodeInfo($"n{i:0000}", new Incarnation(i), Tags(4)));
         var chosen = Targeting.Choose(new Target(Tags(4), 1), nodes, ExecutionId.Parse(execution));
-        Assert.Equal($"n{StableHash.Of(execution) % 5000:0000}", Assert.Single(chosen).Name);
+        Assert.Equal($"n{StableHash.Compute(execution) % 5000:0000}", Assert.Single(chosen).Name);
     }
 
     // Two tags, each absent or with one of two values.

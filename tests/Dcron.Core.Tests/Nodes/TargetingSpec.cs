@@ -6,7 +6,7 @@ namespace Dcron.Core.Tests.Nodes;
 
 public sealed class TargetingSpec
 {
-    private static readonly NodeInfo[] Ten = [.. Enumerable.Range(0, 10).Select(i => Node($"n{i}", ""))];
+    private static readonly NodeInfo[] TenNodes = [.. Enumerable.Range(0, 10).Select(i => Node($"n{i}", ""))];
 
     [Theory]
     [InlineData("", "", true)]
@@ -24,15 +24,15 @@ public sealed class TargetingSpec
         Assert.Equal(expected, Targeting.Matches(new Target(Tags(wanted), 1), Node("a", has)));
 
     [Fact]
-    public void Spreads_the_executions_of_one_job_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => At("j", i)));
+    public void Spreads_the_executions_of_one_job_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt("j", i)));
 
     [Fact]
-    public void Spreads_many_jobs_of_one_due_time_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => At($"job-{i}", 0)));
+    public void Spreads_many_jobs_of_one_due_time_evenly() => AssertEven(Enumerable.Range(0, 10_000).Select(i => ExecutionAt($"job-{i}", 0)));
 
     [Fact]
     public void Node_selection_is_deterministic()
     {
-        Assert.Equal(Targeting.Choose(Target.AnyOneNode, Ten, At("j", 7)), Targeting.Choose(Target.AnyOneNode, Ten, At("j", 7)));
+        Assert.Equal(Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)), Targeting.Choose(Target.AnyOneNode, TenNodes, ExecutionAt("j", 7)));
     }
 
     [Theory]
@@ -43,35 +43,35 @@ public sealed class TargetingSpec
     [InlineData(null, 10)]
     public void Chooses_distinct_nodes_up_to_the_requested_count(int? wanted, int expected)
     {
-        var chosen = Targeting.Choose(Target.AnyOneNode with { Nodes = wanted }, Ten, At("j", 3));
+        var chosen = Targeting.Choose(Target.AnyOneNode with { Nodes = wanted }, TenNodes, ExecutionAt("j", 3));
         Assert.Equal((expected, expected), (chosen.Count, chosen.Distinct().Count()));
     }
 
     [Fact]
     public void Chooses_a_node_that_is_not_excluded()
     {
-        var nodes = Ten[..3];
-        Assert.Equal("n1", Targeting.ChooseOther(Target.AnyOneNode, nodes, At("j", 3), ["n0", "n2"])?.Name);
-        Assert.Null(Targeting.ChooseOther(Target.AnyOneNode, nodes, At("j", 3), ["n0", "n1", "n2"]));
-        Assert.Null(Targeting.ChooseOther(new Target(Tags("dc=eu"), 1), nodes, At("j", 3), []));
+        var nodes = TenNodes[..3];
+        Assert.Equal("n1", Targeting.ChooseOther(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n2"])?.Name);
+        Assert.Null(Targeting.ChooseOther(Target.AnyOneNode, nodes, ExecutionAt("j", 3), ["n0", "n1", "n2"]));
+        Assert.Null(Targeting.ChooseOther(new Target(Tags("dc=eu"), 1), nodes, ExecutionAt("j", 3), []));
     }
 
     [Fact]
     public void Explains_why_no_node_is_eligible()
     {
-        Assert.Equal("no eligible node: no executor is up", Targeting.WhyNone(Target.AnyOneNode, []));
-        Assert.Contains("dc=eu and disk=ssd", Targeting.WhyNone(new Target(Tags("dc=eu disk=ssd"), 1), Ten), StringComparison.Ordinal);
+        Assert.Equal("no eligible node: no executor is up", Targeting.WhyNoEligibleNode(Target.AnyOneNode, []));
+        Assert.Contains("dc=eu and disk=ssd", Targeting.WhyNoEligibleNode(new Target(Tags("dc=eu disk=ssd"), 1), TenNodes), StringComparison.Ordinal);
     }
 
     // Allows 1,000 ± 100 per node. Three standard deviations are 90, so a 5 % tolerance would fail by chance.
     private static void AssertEven(IEnumerable<ExecutionId> executions)
     {
-        var counts = executions.GroupBy(e => Targeting.Choose(Target.AnyOneNode, Ten, e)[0].Name).ToDictionary(g => g.Key, g => g.Count());
+        var counts = executions.GroupBy(e => Targeting.Choose(Target.AnyOneNode, TenNodes, e)[0].Name).ToDictionary(g => g.Key, g => g.Count());
         Assert.Equal(10, counts.Count);
         Assert.All(counts, c => Assert.InRange(c.Value, 900, 1100));
     }
 
-    private static ExecutionId At(string job, int seconds) => ExecutionId.Scheduled(JobId.Of(job), new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds));
+    private static ExecutionId ExecutionAt(string job, int seconds) => ExecutionId.Scheduled(JobId.Of(job), new DateTimeOffset(2026, 3, 2, 12, 0, 0, TimeSpan.Zero).AddSeconds(seconds));
 
     private static NodeInfo Node(string name, string tags) => new(name, new Incarnation(name.Length), Tags(tags));
 

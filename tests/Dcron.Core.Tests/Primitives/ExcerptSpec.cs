@@ -11,7 +11,7 @@ public sealed class ExcerptSpec
     [InlineData("abcde😀", "abc...", "abcde…")]
     public void Shortens_text_without_splitting_a_character(string text, string within, string head)
     {
-        Assert.Equal(within, Excerpt.Within(text, 6));
+        Assert.Equal(within, Excerpt.Truncate(text, 6));
         Assert.Equal(head, Excerpt.Head(text, 6));
     }
 }

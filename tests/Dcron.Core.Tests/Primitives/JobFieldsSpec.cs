@@ -11,10 +11,10 @@ namespace Dcron.Core.Tests.Primitives;
 
 public sealed class JobFieldsSpec
 {
-    private static readonly JobDefinition Frequent = Story.Definition("* * * * * *");
+    private static readonly JobDefinition EverySecond = Story.Definition("* * * * * *");
 
     // Release 0.2.0 has these fields. Never add to this list.
-    private static readonly string[] Format2 =
+    private static readonly string[] Format2Fields =
     [
         "JobDefinition: Name Description Labels Schedule Overlap Timeout KillGrace OnLost StartsAt ExpiresAt Ephemeral Priority Foreign",
         "JobDefinition: Calendars OnExcluded IgnoreBlackouts Jitter",
@@ -40,7 +40,7 @@ public sealed class JobFieldsSpec
     [Fact]
     public void A_field_that_release_0_2_0_lacks_needs_a_newer_format()
     {
-        var released = from line in Format2 let parts = line.Split(": ") from name in parts[1].Split(' ') select $"{parts[0]}.{name}";
+        var released = from line in Format2Fields let parts = line.Split(": ") from name in parts[1].Split(' ') select $"{parts[0]}.{name}";
 
         Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field => Assert.True(
             field.Traits?.Format == 3, $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."));
@@ -59,50 +59,50 @@ public sealed class JobFieldsSpec
     [Fact]
     public void An_unclassified_field_is_masked_rearms_and_never_takes_the_fast_path()
     {
-        var job = Frequent with { Work = new CarelessWork { Forgotten = "sesame" } };
+        var job = EverySecond with { Work = new UnannotatedWork { Forgotten = "sesame" } };
 
         Assert.Equal([("work.forgotten", "sesame")], JobFields.Secret.Texts(job));
-        Assert.Equal(new CarelessWork { Forgotten = "***" }, JobFields.Secret.WithTexts(job, "***").Work);
-        Assert.False(job.LaunchesLike(job with { Work = new CarelessWork() }));
+        Assert.Equal(new UnannotatedWork { Forgotten = "***" }, JobFields.Secret.WithTexts(job, "***").Work);
+        Assert.False(job.HasSameLaunches(job with { Work = new UnannotatedWork() }));
         Assert.False(IsSteady(job));
-        Assert.False(IsSteady(job with { Work = new CarelessWork() }));
+        Assert.False(IsSteady(job with { Work = new UnannotatedWork() }));
     }
 
     [Fact]
     public void A_new_field_affects_the_fast_path_and_format_only_when_set()
     {
-        var (unset, set) = (Frequent with { Work = new NewWork() }, Frequent with { Work = new NewWork { IsNew = true } });
+        var (unset, set) = (EverySecond with { Work = new NewWork() }, EverySecond with { Work = new NewWork { IsNew = true } });
 
-        Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.Format3Feature(unset)));
-        Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.Format3Feature(set)));
-        Assert.True(unset.LaunchesLike(set));
+        Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFormat3Feature(unset)));
+        Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFormat3Feature(set)));
+        Assert.True(unset.HasSameLaunches(set));
         Assert.NotEqual(unset, set);
     }
 
     [Fact]
     public void Ephemeral_and_round_robin_jobs_stay_off_the_fast_path()
     {
-        Assert.True(IsSteady(Frequent with { Priority = 5, Timeout = TimeSpan.FromMinutes(1), Work = new ShellWork { Command = "true" } }));
-        Assert.False(IsSteady(Frequent with { Ephemeral = true }));
-        Assert.False(IsSteady(Frequent with { Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin } }));
+        Assert.True(IsSteady(EverySecond with { Priority = 5, Timeout = TimeSpan.FromMinutes(1), Work = new ShellWork { Command = "true" } }));
+        Assert.False(IsSteady(EverySecond with { Ephemeral = true }));
+        Assert.False(IsSteady(EverySecond with { Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin } }));
     }
 
     [Fact]
     public void Editing_a_nested_field_rearms_according_to_its_attribute()
     {
-        var job = Frequent with { Work = new HttpWork { Url = "https://example.org" }, CopyOutput = [new OutputCopy(OutputPlace.Log)] };
+        var job = EverySecond with { Work = new HttpWork { Url = "https://example.org" }, CopyOutput = [new OutputCopy(OutputPlace.Log)] };
 
-        Assert.True(job.LaunchesLike(job with { Retry = job.Retry with { Attempts = 3 }, CopyOutput = [new OutputCopy(OutputPlace.Log)] }));
-        Assert.False(job.LaunchesLike(job with { Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } } }));
-        Assert.False(job.LaunchesLike(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] }));
-        Assert.False(job.LaunchesLike(job with { CopyOutput = [] }));
-        Assert.False(job.LaunchesLike(job with { Work = new NoopWork() }));
+        Assert.True(job.HasSameLaunches(job with { Retry = job.Retry with { Attempts = 3 }, CopyOutput = [new OutputCopy(OutputPlace.Log)] }));
+        Assert.False(job.HasSameLaunches(job with { Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } } }));
+        Assert.False(job.HasSameLaunches(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] }));
+        Assert.False(job.HasSameLaunches(job with { CopyOutput = [] }));
+        Assert.False(job.HasSameLaunches(job with { Work = new NoopWork() }));
     }
 
     private static bool IsSteady(JobDefinition job)
     {
-        var story = Story.Of(Frequent);
-        return SteadyJob.Of(story.Job with { Definition = job }, story.PlanningContext) is not null;
+        var story = Story.Create(EverySecond);
+        return SteadyJob.TryCreate(story.Job with { Definition = job }, story.PlanningContext) is not null;
     }
 
     private static IEnumerable<Field> Fields(Type part, bool inList = false) =>
@@ -118,7 +118,7 @@ public sealed class JobFieldsSpec
 
     private sealed record Field(string Name, Type Type, JobFieldAttribute? Traits, bool InList);
 
-    private sealed record CarelessWork : WorkSpec
+    private sealed record UnannotatedWork : WorkSpec
     {
         public override string Kind => "careless";
 

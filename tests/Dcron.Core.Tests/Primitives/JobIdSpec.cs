@@ -12,10 +12,10 @@ public sealed class JobIdSpec
     [InlineData("gro\u0308ße", "; try 'große', which has no combining accents")]
     [InlineData("%%", "")]
     [InlineData("", "")]
-    public void An_invalid_name_gets_the_naming_rule_and_a_suggestion(string text, string near)
+    public void An_invalid_name_gets_the_naming_rule_and_a_suggestion(string text, string suggestion)
     {
         Assert.False(JobId.TryOf(text, out _));
-        Assert.Equal("1 to 128 lower-case letters, digits, '_' or '-'" + near, JobId.WhyNot(text));
+        Assert.Equal("1 to 128 lower-case letters, digits, '_' or '-'" + suggestion, JobId.WhyInvalid(text));
     }
 
     [Fact]
@@ -23,6 +23,6 @@ public sealed class JobIdSpec
     {
         Assert.True(JobId.TryOf(new string('a', 128), out _));
         Assert.False(JobId.TryOf(new string('a', 129), out _));
-        Assert.EndsWith("; this name has 129 characters", JobId.WhyNot(new string('a', 129)));
+        Assert.EndsWith("; this name has 129 characters", JobId.WhyInvalid(new string('a', 129)));
     }
 }

@@ -25,16 +25,16 @@ public sealed class OutcomesSpec
     [InlineData("a/1 Failed, b/1 Lost, c/2 Succeeded", Outcome.Failed)]
     [InlineData("a/1 Succeeded, b/1 Lost, a/2 Succeeded", Outcome.Lost)]
     [InlineData("b/2 Succeeded", Outcome.Succeeded)]
-    public void The_outcome_is_the_worst_of_the_last_attempts(string attempts, Outcome expected) => Assert.Equal(expected, Outcomes.Of(Parse(attempts)));
+    public void The_outcome_is_the_worst_of_the_last_attempts(string attempts, Outcome expected) => Assert.Equal(expected, Outcomes.FromAttempts(Parse(attempts)));
 
     [Theory]
     [InlineData("b/1 Failed, a/1 Succeeded, c/1 Failed", "b")]
     [InlineData("a/1 Succeeded, b/1 Succeeded", "a")]
     [InlineData("a/1 Failed, b/2 Succeeded", "b")]
-    public void Finds_the_attempt_that_determines_the_outcome(string attempts, string node) => Assert.Equal(node, Outcomes.Decisive(Parse(attempts)).Node);
+    public void Finds_the_attempt_that_determines_the_outcome(string attempts, string node) => Assert.Equal(node, Outcomes.GetDecidingAttempt(Parse(attempts)).Node);
 
     [Fact]
-    public void Throws_if_there_are_no_attempts() => Assert.Throws<ArgumentException>(() => Outcomes.Of([]));
+    public void Throws_if_there_are_no_attempts() => Assert.Throws<ArgumentException>(() => Outcomes.FromAttempts([]));
 
     [Fact]
     public void Does_not_depend_on_the_order_in_which_attempts_are_listed() =>
@@ -42,7 +42,7 @@ public sealed class OutcomesSpec
             .List[1, 8]
             .Select(list => list.DistinctBy(a => (a.Node, a.Number)).ToList())
             .SelectMany(list => Gen.Shuffle(list.ToArray()).Select(shuffled => (list, shuffled)))
-            .Seeded().Sample((list, shuffled) => Outcomes.Of(list) == Outcomes.Of(shuffled) && Outcomes.Decisive(list).Outcome == Outcomes.Of(list));
+            .Seeded().Sample((list, shuffled) => Outcomes.FromAttempts(list) == Outcomes.FromAttempts(shuffled) && Outcomes.GetDecidingAttempt(list).Outcome == Outcomes.FromAttempts(list));
 
     private static List<(string, int, Outcome)> Parse(string text) => text.Split(", ")
         .Select(one => one.Split('/', ' '))

@@ -73,11 +73,11 @@ public sealed class StoredReasonSpec
     [Fact]
     public void Applies_every_template_and_keeps_its_values() => Assert.All(StoredReason.Templates, template =>
     {
-        var (stored, shown) = (Filled(template.Stored), Filled(template.Display));
+        var (stored, shown) = (FillPlaceholders(template.Stored), FillPlaceholders(template.Display));
 
         Assert.Equal(shown, StoredReason.Display(stored));
         Assert.Equal(shown, StoredReason.Display(shown));
-        Assert.All(Placeholder.Matches(template.Stored), value => Assert.Contains(Filled(value.Value), shown, StringComparison.Ordinal));
+        Assert.All(Placeholder.Matches(template.Stored), value => Assert.Contains(FillPlaceholders(value.Value), shown, StringComparison.Ordinal));
     });
 
     [Theory]
@@ -138,7 +138,7 @@ public sealed class StoredReasonSpec
     {
         var skip = new LastOutcome(ExecutionId.Scheduled(JobId.Of("j"), DateTimeOffset.UnixEpoch), Outcome.Skipped, reason, DateTimeOffset.UnixEpoch);
 
-        Assert.Equal((expected, isIntended), (StoredReason.Classify(reason), Setback.Of(skip) is null));
+        Assert.Equal((expected, isIntended), (StoredReason.Classify(reason), RunFailure.FromOutcome(skip) is null));
     }
 
     [Theory]
@@ -150,23 +150,23 @@ public sealed class StoredReasonSpec
     [Fact]
     public void Stored_reason_texts_stay_unchanged()
     {
-        var misfire = Misfires.Reason(MisfirePolicy.Default, Planning.Unavailable);
+        var misfire = Misfires.Reason(MisfirePolicy.Default, Planning.SchedulerUnavailableCause);
 
         Assert.Equal("misfire: no scheduler or no store was there to start it; the policy is latest within 1h", misfire);
         Assert.Equal("misfire: the scheduler or the store was unavailable; the misfire policy is latest within 1h", StoredReason.Display(misfire));
-        Assert.Equal("no eligible node: no executor is up", Targeting.WhyNone(Target.AnyOneNode, []));
-        Assert.Equal("not allowed on node n1: a rule", NotAllowed.Reason("n1", "a rule"));
-        Assert.Equal("node n1 was stopped while it ran", CutOff.Reason("n1"));
-        Assert.Equal("node n1 was shut down while the attempt was running", StoredReason.Display(CutOff.Reason("n1")));
-        Assert.Equal("'a' timed out", Cause.Of(JobId.Of("a"), Outcome.TimedOut).Text);
-        Assert.Equal("'a' was skipped (the job was paused)", Cause.Skipped(JobId.Of("a"), "the job was paused").Text);
+        Assert.Equal("no eligible node: no executor is up", Targeting.WhyNoEligibleNode(Target.AnyOneNode, []));
+        Assert.Equal("not allowed on node n1: a rule", NotAllowed.FormatReason("n1", "a rule"));
+        Assert.Equal("node n1 was stopped while it ran", CutOff.FormatReason("n1"));
+        Assert.Equal("node n1 was shut down while the attempt was running", StoredReason.Display(CutOff.FormatReason("n1")));
+        Assert.Equal("'a' timed out", Cause.FromUpstreamOutcome(JobId.Of("a"), Outcome.TimedOut).Text);
+        Assert.Equal("'a' was skipped (the job was paused)", Cause.FromSkip(JobId.Of("a"), "the job was paused").Text);
     }
 
     [Fact]
     public void Rewords_the_advice_to_install_the_connectors() => Assert.Equal(
         "not allowed on node n1: kafka jobs require the connectors; install dcron-connectors next to dcrond, "
         + "or set dcron.executor.connectors to its directory, and restart the node",
-        StoredReason.Display(NotAllowed.Reason("n1", $"kafka work needs the connectors; {ConnectorTag.Remedy}")));
+        StoredReason.Display(NotAllowed.FormatReason("n1", $"kafka work needs the connectors; {ConnectorTag.Remedy}")));
 
     [Fact]
     public void Rewords_the_pause_reason_of_runaway_protection()
@@ -183,5 +183,5 @@ public sealed class StoredReasonSpec
 
     private static readonly Regex Placeholder = new(@"\{(?<name>\w+)[*!]?\}", RegexOptions.ExplicitCapture, TimeSpan.FromSeconds(10));
 
-    private static string Filled(string template) => Placeholder.Replace(template, "<${name}>");
+    private static string FillPlaceholders(string template) => Placeholder.Replace(template, "<${name}>");
 }

@@ -23,7 +23,7 @@ internal sealed class Chain
     public IEnumerable<JobState> Jobs => jobs.Values;
 
     /// <summary>Creates extract, transform, load and report. Extract runs every minute, and each other job depends on the previous one.</summary>
-    public static Chain OfFour()
+    public static Chain CreateFourStepPipeline()
     {
         var chain = new Chain();
         chain.Put("extract", "@every 60s");
@@ -38,58 +38,58 @@ internal sealed class Chain
     public void PutAfter(string name, params string[] parents) => PutAfter(name, AfterOn.Success, AfterJoin.All, parents);
 
     public void PutAfter(string name, AfterOn on, AfterJoin join, params string[] parents) =>
-        Ask(new JobCommand.Put(Story.After(on, join, parents) with { Name = JobId.Of(name) }));
+        Ask(new JobCommand.Put(Story.DependentJob(on, join, parents) with { Name = JobId.Of(name) }));
 
     public JobReply Ask(JobCommand command)
     {
         var decision = JobDecisions.Decide(jobs.GetValueOrDefault(command.Job), command, Context);
-        Take(command.Job, decision);
+        ApplyDecision(command.Job, decision);
         foreach (var id in jobs.GetValueOrDefault(command.Job)?.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList() ?? [])
-            Rule(command.Job, d => Results.Disarmed(d, id));
-        Spread();
+            ApplyRule(command.Job, d => Results.HandleDisarmed(d, id));
+        DeliverResults();
         return decision.Reply!;
     }
 
     /// <summary>Runs a job for the due time of one of its executions.</summary>
-    public JobReply RunAgain(ExecutionId replaced) => Ask(new JobCommand.Run(replaced.Job, $"m{++runs}") { InPlaceOf = replaced });
+    public JobReply Rerun(ExecutionId replaced) => Ask(new JobCommand.Run(replaced.Job, $"m{++runs}") { InPlaceOf = replaced });
 
     public JobReply Run(string job) => Ask(new JobCommand.Run(JobId.Of(job), $"m{++runs}"));
 
     public Chain At(double seconds)
     {
         Now = Story.Noon.AddSeconds(seconds);
-        foreach (var job in jobs.Keys.ToList()) Rule(job, _ => { });
-        Spread();
+        foreach (var job in jobs.Keys.ToList()) ApplyRule(job, _ => { });
+        DeliverResults();
         return this;
     }
 
     /// <summary>Finishes all open executions of the job.</summary>
-    public void Ends(string job, Outcome outcome = Outcome.Succeeded)
+    public void FinishAll(string job, Outcome outcome = Outcome.Succeeded)
     {
-        foreach (var open in jobs[JobId.Of(job)].Open) End(open, outcome);
+        foreach (var open in jobs[JobId.Of(job)].Open) Finish(open, outcome);
     }
 
-    public void End(OpenExecution open, Outcome outcome)
+    public void Finish(OpenExecution open, Outcome outcome)
     {
         foreach (var attempt in open.Attempts)
-            Rule(open.Id.Job, d => Results.Finish(d, attempt.Id, new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : Now, Now)));
-        Spread();
+            ApplyRule(open.Id.Job, d => Results.Finish(d, attempt.Id, new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : Now, Now)));
+        DeliverResults();
     }
 
     /// <summary>Makes every job check whether the upstream results that it awaits can still arrive.</summary>
-    public void Inquire()
+    public void CheckAwaitedResults()
     {
         foreach (var job in jobs.Values.ToList())
         {
-            foreach (var (parent, join) in Joins.Awaited(job))
+            foreach (var (parent, join) in Joins.GetAwaitedParents(job))
             {
-                var inquiry = new Inquiry(job.Name, parent, join.Due, join.Suffix);
-                while (inquiry?.Next is { } asked) inquiry = inquiry.Ask(jobs.GetValueOrDefault(asked), Context);
-                if (inquiry is not null) Rule(job.Name, d => Joins.HearNothing(d, parent, join.Due, join.Suffix, inquiry.Cause!));
+                var inquiry = new UpstreamProbe(job.Name, parent, join.Due, join.Suffix);
+                while (inquiry?.Next is { } asked) inquiry = inquiry.CheckNext(jobs.GetValueOrDefault(asked), Context);
+                if (inquiry is not null) ApplyRule(job.Name, d => Joins.ApplyMissingParentResult(d, parent, join.Due, join.Suffix, inquiry.Cause!));
             }
         }
 
-        Spread();
+        DeliverResults();
     }
 
     public JobState Find(string job) => jobs[JobId.Of(job)];
@@ -97,7 +97,7 @@ internal sealed class Chain
     public ExecutionId Id(string job, double due, string suffix = "") => new(JobId.Of(job), Story.Noon.AddSeconds(due), suffix);
 
     /// <summary>Describes each decision for a due time: "runs" for a plan, or the reason for a skip.</summary>
-    public IEnumerable<string> FatesOf(string job, double due, string suffix = "") => Events.Where(e => e.Job.Value == job).Select(e => e switch
+    public IEnumerable<string> GetDecisions(string job, double due, string suffix = "") => Events.Where(e => e.Job.Value == job).Select(e => e switch
     {
         JobEvent.ExecutionPlanned x when x.Execution == Id(job, due, suffix) => "runs",
         JobEvent.JoinSkipped x when x.Execution == Id(job, due, suffix) => x.Reason,
@@ -106,36 +106,36 @@ internal sealed class Chain
 
     private PlanningContext Context => new(Now, TimeSpan.Zero, TimeSpan.FromSeconds(10), Nodes)
     {
-        Followers = jobs.Values.Where(j => !j.Deleted).SelectMany(j => j.Parents.Select(parent => (parent, j.Name)))
+        Dependents = jobs.Values.Where(j => !j.Deleted).SelectMany(j => j.Parents.Select(parent => (parent, j.Name)))
             .GroupBy(e => e.parent, e => e.Name).ToImmutableDictionary(g => g.Key, g => g.Order().ToImmutableArray()),
     };
 
-    private void Rule(JobId job, Action<Decision> rule)
+    private void ApplyRule(JobId job, Action<Decision> rule)
     {
         if (!jobs.TryGetValue(job, out var state)) return;
         var decision = new Decision(state, Context);
         rule(decision);
         Planning.Plan(decision);
-        Take(job, decision);
+        ApplyDecision(job, decision);
     }
 
-    private void Take(JobId job, Decision decision)
+    private void ApplyDecision(JobId job, Decision decision)
     {
         Events.AddRange(decision.Events);
         if (decision.State is { } state) jobs[job] = state;
         else jobs.Remove(job);
     }
 
-    private void Spread()
+    private void DeliverResults()
     {
         while (jobs.Values.FirstOrDefault(j => !j.ParentOutbox.Undelivered.IsEmpty) is { } parent)
         {
             var (outbox, name) = (parent.ParentOutbox, parent.Name);
-            foreach (var follower in outbox.Undelivered.SelectMany(u => u.Followers).Distinct())
+            foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
             {
-                Rule(follower, d => Joins.Hear(d, name, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Followers.Contains(follower))));
-                Take(name, Joins.Told(jobs[name], Context, follower, outbox.Undelivered[^1].Number));
-                Rule(name, _ => { });
+                ApplyRule(dependent, d => Joins.ApplyParentResults(d, name, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))));
+                ApplyDecision(name, Joins.RecordDelivery(jobs[name], Context, dependent, outbox.Undelivered[^1].Number));
+                ApplyRule(name, _ => { });
                 if (!jobs.ContainsKey(name)) break;
             }
         }

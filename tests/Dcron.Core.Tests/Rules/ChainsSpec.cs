@@ -12,13 +12,13 @@ public sealed class ChainsSpec
     [Fact]
     public void A_failure_skips_all_downstream_jobs_and_names_the_root_cause()
     {
-        var chain = Chain.OfFour().At(60);
-        chain.Ends("extract");
+        var chain = Chain.CreateFourStepPipeline().At(60);
+        chain.FinishAll("extract");
 
-        chain.Ends("transform", Outcome.Failed);
+        chain.FinishAll("transform", Outcome.Failed);
 
-        Assert.Equal(["after: 'transform' failed, so 'load' did not run"], chain.FatesOf("load", 60));
-        Assert.Equal(["after: 'transform' failed, so 'report' did not run"], chain.FatesOf("report", 60));
+        Assert.Equal(["after: 'transform' failed, so 'load' did not run"], chain.GetDecisions("load", 60));
+        Assert.Equal(["after: 'transform' failed, so 'report' did not run"], chain.GetDecisions("report", 60));
         Assert.Equal((chain.Id("report", 60), Outcome.Skipped), (chain.Find("report").Last[0].Execution, Assert.Single(chain.Find("report").Recent)));
     }
 
@@ -31,49 +31,49 @@ public sealed class ChainsSpec
     [InlineData(Outcome.Cancelled, "done")]
     public void The_upstream_outcome_decides_which_dependency_conditions_are_met(Outcome outcome, string runs)
     {
-        var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
-        chain.Ends("extract");
-        chain.Ends("transform");
+        var chain = AddDependentPerCondition("load", Chain.CreateFourStepPipeline()).At(60);
+        chain.FinishAll("extract");
+        chain.FinishAll("transform");
 
-        chain.Ends("load", outcome);
+        chain.FinishAll("load", outcome);
 
-        Assert.Equal(runs, RunsAfter(chain));
+        Assert.Equal(runs, GetTriggeredConditions(chain));
     }
 
     [Fact]
     public void An_upstream_skip_caused_by_a_failure_satisfies_only_the_done_condition()
     {
-        var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
+        var chain = AddDependentPerCondition("load", Chain.CreateFourStepPipeline()).At(60);
 
-        chain.Ends("extract", Outcome.Failed);
+        chain.FinishAll("extract", Outcome.Failed);
 
-        Assert.Equal("done", RunsAfter(chain));
-        Assert.Equal(["after: 'extract' failed, so 'on-failure' did not run: it runs on failure"], chain.FatesOf("on-failure", 60));
+        Assert.Equal("done", GetTriggeredConditions(chain));
+        Assert.Equal(["after: 'extract' failed, so 'on-failure' did not run: it runs on failure"], chain.GetDecisions("on-failure", 60));
     }
 
     [Fact]
     public void A_paused_root_job_causes_no_downstream_runs_or_recorded_skips()
     {
-        var chain = WithFollowersOf("load", Chain.OfFour()).At(30);
+        var chain = AddDependentPerCondition("load", Chain.CreateFourStepPipeline()).At(30);
         chain.Ask(new JobCommand.Pause(JobId.Of("extract"), ""));
         chain.At(200).Ask(new JobCommand.Resume(JobId.Of("extract")));
 
-        Assert.Equal("", RunsAfter(chain, 60));
-        Assert.Contains("'extract' was skipped (misfire: the job was paused", Assert.Single(chain.FatesOf("report", 60)));
+        Assert.Equal("", GetTriggeredConditions(chain, 60));
+        Assert.Contains("'extract' was skipped (misfire: the job was paused", Assert.Single(chain.GetDecisions("report", 60)));
         Assert.Empty(chain.Find("report").Recent);
     }
 
     [Fact]
     public void Skips_downstream_jobs_with_the_reason_when_the_root_has_no_node()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.Nodes.Clear();
 
         chain.At(60).At(75);
 
         foreach (var job in (string[])["transform", "load", "report"])
         {
-            Assert.StartsWith("after: 'extract' was skipped (no eligible node", Assert.Single(chain.FatesOf(job, 60)));
+            Assert.StartsWith("after: 'extract' was skipped (no eligible node", Assert.Single(chain.GetDecisions(job, 60)));
             Assert.Equal([Outcome.Skipped], chain.Find(job).Recent);
         }
     }
@@ -82,20 +82,20 @@ public sealed class ChainsSpec
     [Fact]
     public void A_due_time_missed_in_an_outage_is_recorded_for_downstream_jobs()
     {
-        var chain = Chain.OfFour().At(200);
+        var chain = Chain.CreateFourStepPipeline().At(200);
 
-        Assert.Contains($"'extract' was skipped (misfire: {Planning.Unavailable}", Assert.Single(chain.FatesOf("report", 60)));
+        Assert.Contains($"'extract' was skipped (misfire: {Planning.SchedulerUnavailableCause}", Assert.Single(chain.GetDecisions("report", 60)));
         Assert.Equal([chain.Id("report", 60)], chain.Find("report").Last.Select(l => l.Execution));
     }
 
     [Fact]
     public void A_skip_event_from_an_older_release_replays_as_an_expected_skip()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         var skipped = new JobEvent.DueTimesSkipped(JobId.Of("extract"), chain.Now, chain.Now, Story.Noon.AddSeconds(60), "no node")
         {
-            Followers = [JobId.Of("transform")],
-            Told = [Story.Noon.AddSeconds(60)],
+            Dependents = [JobId.Of("transform")],
+            NotifiedDueTimes = [Story.Noon.AddSeconds(60)],
         };
 
         var after = JobState.Apply(chain.Find("extract"), skipped)!;
@@ -106,11 +106,11 @@ public sealed class ChainsSpec
     [Fact]
     public void An_unneeded_failure_handler_records_no_skipped_execution()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.PutAfter("alert", AfterOn.Failure, AfterJoin.All, "extract");
-        chain.At(60).Ends("extract");
+        chain.At(60).FinishAll("extract");
 
-        Assert.Equal(["after: 'extract' succeeded, so 'alert' did not run: it runs on failure"], chain.FatesOf("alert", 60));
+        Assert.Equal(["after: 'extract' succeeded, so 'alert' did not run: it runs on failure"], chain.GetDecisions("alert", 60));
         Assert.Empty(chain.Find("alert").Recent);
     }
 
@@ -119,15 +119,15 @@ public sealed class ChainsSpec
     [InlineData(AfterJoin.Any, 0)]
     public void Join_any_skips_only_after_every_upstream_job_has_failed(AfterJoin join, int skippedAtOnce)
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.PutAfter("stock", AfterOn.Success, join, "load", "extract", "slow");
         chain.Put("slow", "@every 60s");
-        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
 
-        Assert.Equal(skippedAtOnce, chain.FatesOf("stock", 60).Count());
-        chain.Ends("slow", Outcome.Failed);
+        Assert.Equal(skippedAtOnce, chain.GetDecisions("stock", 60).Count());
+        chain.FinishAll("slow", Outcome.Failed);
 
-        Assert.Contains("failed, so 'stock' did not run", Assert.Single(chain.FatesOf("stock", 60)));
+        Assert.Contains("failed, so 'stock' did not run", Assert.Single(chain.GetDecisions("stock", 60)));
     }
 
     [Theory]
@@ -139,7 +139,7 @@ public sealed class ChainsSpec
     [InlineData("after-daily", "'daily' is not due then")]
     public void Does_not_wait_for_an_upstream_job_that_will_never_report(string parent, string why)
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.Put("daily", "@daily");
         chain.PutAfter("after-gone", "gone");
         chain.PutAfter("after-daily", "daily");
@@ -147,159 +147,159 @@ public sealed class ChainsSpec
         chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
         chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
         chain.PutAfter("stock", "extract", parent);
-        chain.At(60).Ends("extract");
+        chain.At(60).FinishAll("extract");
         if (parent == "deleted") chain.Ask(new JobCommand.Delete(JobId.Of(parent)));
 
-        Assert.Empty(chain.FatesOf("stock", 60));
-        chain.Inquire();
+        Assert.Empty(chain.GetDecisions("stock", 60));
+        chain.CheckAwaitedResults();
 
-        Assert.Equal([$"after: {why}, so 'stock' did not run"], chain.FatesOf("stock", 60));
+        Assert.Equal([$"after: {why}, so 'stock' did not run"], chain.GetDecisions("stock", 60));
     }
 
     [Fact]
     public void Waits_for_an_upstream_job_that_is_pending_or_will_catch_up()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.Put("slow", "@every 60s");
         chain.PutAfter("after-slow", "slow");
         chain.Put("paused", "@every 60s");
         chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
         chain.PutAfter("one", "extract", "after-slow");
         chain.PutAfter("two", "extract", "paused");
-        chain.At(60).Ends("extract");
+        chain.At(60).FinishAll("extract");
 
-        chain.Inquire();
-        Assert.Empty(chain.FatesOf("one", 60).Concat(chain.FatesOf("two", 60)));
-        chain.Ends("slow");
-        chain.Ends("after-slow");
+        chain.CheckAwaitedResults();
+        Assert.Empty(chain.GetDecisions("one", 60).Concat(chain.GetDecisions("two", 60)));
+        chain.FinishAll("slow");
+        chain.FinishAll("after-slow");
         chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
-        chain.Ends("paused");
+        chain.FinishAll("paused");
 
-        Assert.Equal(["runs", "runs"], chain.FatesOf("one", 60).Concat(chain.FatesOf("two", 60)));
+        Assert.Equal(["runs", "runs"], chain.GetDecisions("one", 60).Concat(chain.GetDecisions("two", 60)));
     }
 
     // An indefinitely paused upstream job reports its skips when it is resumed.
     [Fact]
     public void A_late_upstream_skip_does_not_trigger_a_second_decision()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.Put("slow", "@every 60s");
         chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
         chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
         chain.PutAfter("stock", AfterOn.Success, AfterJoin.Any, "extract", "slow", "paused");
-        chain.At(60).Ends("extract", Outcome.Failed);
-        chain.Inquire();
-        chain.Ends("slow");
+        chain.At(60).FinishAll("extract", Outcome.Failed);
+        chain.CheckAwaitedResults();
+        chain.FinishAll("slow");
 
         chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
 
-        Assert.Equal(["runs"], chain.FatesOf("stock", 60));
+        Assert.Equal(["runs"], chain.GetDecisions("stock", 60));
     }
 
     [Fact]
     public void A_manual_run_mid_chain_skips_jobs_that_need_other_upstream_results()
     {
-        var chain = WithStock().At(60);
-        chain.Ends("extract");
-        chain.Ends("transform");
+        var chain = CreatePipelineWithJoin().At(60);
+        chain.FinishAll("extract");
+        chain.FinishAll("transform");
 
         chain.Run("load");
-        chain.Ends("load");
-        chain.Inquire();
+        chain.FinishAll("load");
+        chain.CheckAwaitedResults();
 
-        Assert.Equal(["after: 'extract' has no part in this run, so 'stock' did not run"], chain.FatesOf("stock", 60, "m1"));
+        Assert.Equal(["after: 'extract' has no part in this run, so 'stock' did not run"], chain.GetDecisions("stock", 60, "m1"));
     }
 
     [Fact]
     public void Rerunning_a_failed_execution_runs_its_skipped_downstream_jobs()
     {
-        var chain = WithStock().At(60);
-        chain.Ends("extract");
-        chain.Ends("transform", Outcome.Failed);
-        Assert.Single(chain.FatesOf("stock", 60));
+        var chain = CreatePipelineWithJoin().At(60);
+        chain.FinishAll("extract");
+        chain.FinishAll("transform", Outcome.Failed);
+        Assert.Single(chain.GetDecisions("stock", 60));
 
-        chain.At(90).RunAgain(chain.Id("transform", 60));
-        foreach (var job in (string[])["transform", "load", "report", "stock"]) chain.Ends(job);
+        chain.At(90).Rerun(chain.Id("transform", 60));
+        foreach (var job in (string[])["transform", "load", "report", "stock"]) chain.FinishAll(job);
 
-        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal("runs", chain.FatesOf(job, 60).Last());
+        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal("runs", chain.GetDecisions(job, 60).Last());
         Assert.Equal([Outcome.Succeeded, Outcome.Skipped], chain.Find("report").Recent);
     }
 
     [Fact]
     public void An_upstream_rerun_does_not_repeat_completed_downstream_runs()
     {
-        var chain = WithStock().At(60);
-        foreach (var job in (string[])["extract", "transform", "load", "stock", "report"]) chain.Ends(job);
+        var chain = CreatePipelineWithJoin().At(60);
+        foreach (var job in (string[])["extract", "transform", "load", "stock", "report"]) chain.FinishAll(job);
 
         foreach (var again in (string[])["transform", "extract", "load", "transform"])
         {
-            chain.RunAgain(chain.Id(again, 60));
-            chain.Ends(again);
+            chain.Rerun(chain.Id(again, 60));
+            chain.FinishAll(again);
         }
 
-        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal(["runs"], chain.FatesOf(job, 60));
+        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal(["runs"], chain.GetDecisions(job, 60));
     }
 
     [Fact]
     public void A_failed_rerun_changes_nothing_and_a_successful_one_continues_the_chain()
     {
-        var chain = Chain.OfFour().At(60);
-        chain.Ends("extract");
-        chain.Ends("transform", Outcome.Failed);
+        var chain = Chain.CreateFourStepPipeline().At(60);
+        chain.FinishAll("extract");
+        chain.FinishAll("transform", Outcome.Failed);
 
-        chain.RunAgain(chain.Id("transform", 60));
-        chain.Ends("transform", Outcome.TimedOut);
-        Assert.Single(chain.FatesOf("load", 60));
-        chain.RunAgain(chain.Id("transform", 60));
-        chain.Ends("transform");
+        chain.Rerun(chain.Id("transform", 60));
+        chain.FinishAll("transform", Outcome.TimedOut);
+        Assert.Single(chain.GetDecisions("load", 60));
+        chain.Rerun(chain.Id("transform", 60));
+        chain.FinishAll("transform");
 
-        Assert.Equal("runs", chain.FatesOf("load", 60).Last());
+        Assert.Equal("runs", chain.GetDecisions("load", 60).Last());
     }
 
     [Fact]
     public void A_manually_rerun_dependent_job_is_not_triggered_again_by_its_upstream()
     {
-        var chain = Chain.OfFour().At(60);
-        chain.Ends("extract");
-        chain.Ends("transform", Outcome.Failed);
+        var chain = Chain.CreateFourStepPipeline().At(60);
+        chain.FinishAll("extract");
+        chain.FinishAll("transform", Outcome.Failed);
 
-        chain.RunAgain(chain.Id("load", 60));
-        chain.Ends("load");
-        Assert.Equal("runs", chain.FatesOf("report", 60).Last());
-        chain.RunAgain(chain.Id("transform", 60));
-        chain.Ends("transform");
+        chain.Rerun(chain.Id("load", 60));
+        chain.FinishAll("load");
+        Assert.Equal("runs", chain.GetDecisions("report", 60).Last());
+        chain.Rerun(chain.Id("transform", 60));
+        chain.FinishAll("transform");
 
-        Assert.Single(chain.FatesOf("load", 60));
-        Assert.Equal(2, chain.FatesOf("report", 60).Count());
+        Assert.Single(chain.GetDecisions("load", 60));
+        Assert.Equal(2, chain.GetDecisions("report", 60).Count());
     }
 
     [Fact]
     public void Rejects_a_rerun_of_an_open_future_or_other_jobs_execution()
     {
-        var chain = Chain.OfFour().At(60);
+        var chain = Chain.CreateFourStepPipeline().At(60);
 
-        Assert.Contains("still running or queued", Refusal(chain.RunAgain(chain.Id("extract", 60))));
-        Assert.Contains("is not due yet", Refusal(chain.RunAgain(chain.Id("extract", 120))));
+        Assert.Contains("still running or queued", Refusal(chain.Rerun(chain.Id("extract", 60))));
+        Assert.Contains("is not due yet", Refusal(chain.Rerun(chain.Id("extract", 120))));
         Assert.Contains("not an execution of job", Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) })));
     }
 
     private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;
 
-    private static Chain WithStock()
+    private static Chain CreatePipelineWithJoin()
     {
-        var chain = Chain.OfFour();
+        var chain = Chain.CreateFourStepPipeline();
         chain.PutAfter("stock", "load", "extract");
         return chain;
     }
 
-    private static Chain WithFollowersOf(string parent, Chain chain)
+    private static Chain AddDependentPerCondition(string parent, Chain chain)
     {
-        foreach (var on in Enum.GetValues<AfterOn>()) chain.PutAfter("on-" + Word(on), on, AfterJoin.All, parent);
+        foreach (var on in Enum.GetValues<AfterOn>()) chain.PutAfter("on-" + ConditionName(on), on, AfterJoin.All, parent);
         return chain;
     }
 
-    private static string RunsAfter(Chain chain, double due = 60) =>
-        string.Join(' ', Enum.GetValues<AfterOn>().Select(Word).Where(word => chain.FatesOf("on-" + word, due).Contains("runs")));
+    private static string GetTriggeredConditions(Chain chain, double due = 60) =>
+        string.Join(' ', Enum.GetValues<AfterOn>().Select(ConditionName).Where(word => chain.GetDecisions("on-" + word, due).Contains("runs")));
 
-    private static string Word(AfterOn on) => on.ToString().ToLowerInvariant();
+    private static string ConditionName(AfterOn on) => on.ToString().ToLowerInvariant();
 }

@@ -9,7 +9,7 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class CooldownSpec
 {
-    private static readonly JobDefinition Cooling = Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(5) };
+    private static readonly JobDefinition CooldownJob = Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(5) };
 
     [Theory]
     [InlineData(Outcome.Succeeded, 70, 420)]
@@ -22,29 +22,29 @@ public sealed class CooldownSpec
     [InlineData(Outcome.Lost, 70, 420)]
     public void Skips_due_times_during_the_cooldown_and_runs_the_next(Outcome outcome, double end, double next)
     {
-        var story = Through(Story.Of(Cooling), end);
+        var story = PlanThrough(Story.Create(CooldownJob), end);
 
-        story.Finishes(story.First(60), outcome);
-        Through(story, next);
+        story.Finish(story.FirstAttempt(60), outcome);
+        PlanThrough(story, next);
 
-        Assert.Equal([60, next], Planned(story));
-        Assert.Equal(Enumerable.Range(2, ((int)next / 60) - 2).Select(minute => minute * 60d), Skipped(story));
-        Assert.All(story.Skips, skip => Assert.True(StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && Setback.Of(skip) is null, skip.ToString()));
+        Assert.Equal([60, next], PlannedDueTimes(story));
+        Assert.Equal(Enumerable.Range(2, ((int)next / 60) - 2).Select(minute => minute * 60d), SkippedDueTimes(story));
+        Assert.All(story.Skips, skip => Assert.True(StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && RunFailure.FromEvent(skip) is null, skip.ToString()));
     }
 
     [Fact]
     public void Stored_cooldown_reasons_stay_unchanged()
     {
-        var story = Through(Story.Of(Cooling), 130.5);
+        var story = PlanThrough(Story.Create(CooldownJob), 130.5);
 
-        story.Finishes(story.First(60), Outcome.Succeeded);
+        story.Finish(story.FirstAttempt(60), Outcome.Succeeded);
 
         Assert.Equal(
             [
                 "cooldown: the previous run, j.20260302T120100Z, had not finished",
                 "cooldown: the previous run ended at 2026-03-02T12:02:10Z, so runs due before 2026-03-02T12:07:11Z are skipped",
             ],
-            Through(story, 180).Skips.Select(skip => skip.Reason));
+            PlanThrough(story, 180).Skips.Select(skip => skip.Reason));
     }
 
     [Theory]
@@ -54,11 +54,11 @@ public sealed class CooldownSpec
     [InlineData(Outcome.Lost, 420)]
     public void Counts_an_attempt_without_a_start_only_if_it_failed_or_may_have_run(Outcome outcome, double next)
     {
-        var story = Through(Story.Of(Cooling), 70);
+        var story = PlanThrough(Story.Create(CooldownJob), 70);
 
-        story.EndsAs(story.First(60), new AttemptResult(outcome, null, "", null, story.Now));
+        story.FinishWith(story.FirstAttempt(60), new AttemptResult(outcome, null, "", null, story.Now));
 
-        Assert.Equal([60, next], Planned(Through(story, 600)));
+        Assert.Equal([60, next], PlannedDueTimes(PlanThrough(story, 600)));
     }
 
     [Theory]
@@ -66,44 +66,44 @@ public sealed class CooldownSpec
     [InlineData(1_000_000, 540)]
     public void Counts_from_the_reported_end_unless_that_is_in_the_future(double reported, double next)
     {
-        var story = Through(Story.Of(Cooling), 200);
+        var story = PlanThrough(Story.Create(CooldownJob), 200);
 
-        story.EndsAs(story.First(60), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(reported)));
+        story.FinishWith(story.FirstAttempt(60), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(reported)));
 
-        Assert.Equal([60, next], Planned(Through(story, 600)));
+        Assert.Equal([60, next], PlannedDueTimes(PlanThrough(story, 600)));
     }
 
     [Fact]
     public void Decides_nothing_before_the_due_time()
     {
-        var story = Story.Of(Cooling).At(59).Plan();
+        var story = Story.Create(CooldownJob).At(59).Plan();
         Assert.Equal((0, Story.Noon.AddSeconds(60)), (story.Job.Open.Length, story.WakeAt));
 
-        Assert.Empty(Ran(Cooling).At(119).Plan().Skips);
+        Assert.Empty(AfterFirstRun(CooldownJob).At(119).Plan().Skips);
     }
 
     [Fact]
     public void Does_not_delay_a_retry_and_counts_from_the_last_attempt()
     {
-        var story = Through(Story.Of(Cooling with { Retry = RetryPolicy.None with { Attempts = 2 } }), 70);
-        story.Finishes(story.First(60), Outcome.Failed);
+        var story = PlanThrough(Story.Create(CooldownJob with { Retry = RetryPolicy.None with { Attempts = 2 } }), 70);
+        story.Finish(story.FirstAttempt(60), Outcome.Failed);
         var retry = story.Job.Open.Single().Attempts[1];
         Assert.Equal(80, Story.Seconds(retry.StartAt));
 
-        Through(story, 130).Finishes(retry.Id, Outcome.Succeeded);
+        PlanThrough(story, 130).Finish(retry.Id, Outcome.Succeeded);
 
-        Assert.Equal([60, 480], Planned(Through(story, 600)));
+        Assert.Equal([60, 480], PlannedDueTimes(PlanThrough(story, 600)));
     }
 
     [Fact]
     public void Counts_from_the_last_of_several_nodes_in_whatever_order_they_report()
     {
-        var story = Through(Story.OnThreeNodes(Cooling with { Target = Target.AnyOneNode with { Nodes = null } }), 200);
+        var story = PlanThrough(Story.OnThreeNodes(CooldownJob with { Target = Target.AnyOneNode with { Nodes = null } }), 200);
 
         foreach (var (node, end) in new[] { ("a", 70), ("b", 190), ("c", 80) })
-            story.EndsAs(story.First(60, node), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end)));
+            story.FinishWith(story.FirstAttempt(60, node), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end)));
 
-        Assert.Equal([60, 540], Planned(Through(story, 600)));
+        Assert.Equal([60, 540], PlannedDueTimes(PlanThrough(story, 600)));
     }
 
     [Theory]
@@ -111,25 +111,25 @@ public sealed class CooldownSpec
     [InlineData(true)]
     public void Lets_a_manual_run_start_and_counts_from_its_end(bool force)
     {
-        var story = Through(Ran(Cooling), 410);
+        var story = PlanThrough(AfterFirstRun(CooldownJob), 410);
 
-        Assert.IsType<JobReply.RunAccepted>(story.Ask(new JobCommand.Run(Cooling.Name, "m1") { Force = force }));
-        story.At(415).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+        Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(CooldownJob.Name, "m1") { Force = force }));
+        story.At(415).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
 
-        Assert.Equal([60, 410, 720], Planned(Through(story, 800)));
+        Assert.Equal([60, 410, 720], PlannedDueTimes(PlanThrough(story, 800)));
     }
 
     [Fact]
     public void Runs_a_backfill_without_gaps_and_counts_from_its_end()
     {
-        var story = Ran(Cooling);
+        var story = AfterFirstRun(CooldownJob);
         var (first, second) = (Story.Noon.AddSeconds(-120), Story.Noon.AddSeconds(-60));
 
-        story.Ask(new JobCommand.Backfill(Cooling.Name, "b1", story.Job.Revision, first, second, [first, second], MaxParallel: 1));
-        story.At(80).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
-        Through(story, 130).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+        story.Send(new JobCommand.Backfill(CooldownJob.Name, "b1", story.Job.Revision, first, second, [first, second], MaxParallel: 1));
+        story.At(80).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+        PlanThrough(story, 130).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
 
-        Assert.Equal([60, -120, -60, 480], Planned(Through(story, 600)));
+        Assert.Equal([60, -120, -60, 480], PlannedDueTimes(PlanThrough(story, 600)));
     }
 
     [Theory]
@@ -140,12 +140,12 @@ public sealed class CooldownSpec
     [InlineData(CatchUp.Skip, 1000, 960d, 1)]
     public void Applies_the_misfire_policy_only_after_the_cooldown(CatchUp policy, double back, double? runs, int misfires)
     {
-        var story = Ran(Cooling with { Misfire = MisfirePolicy.Default with { Policy = policy } }).At(back).Plan();
+        var story = AfterFirstRun(CooldownJob with { Misfire = MisfirePolicy.Default with { Policy = policy } }).At(back).Plan();
 
-        Assert.Equal(runs, story.OpenDues.Select(due => (double?)due).SingleOrDefault());
+        Assert.Equal(runs, story.OpenDueTimes.Select(due => (double?)due).SingleOrDefault());
         Assert.Equal((369d, true), (Story.Seconds(story.Skips.First().Through), StoredReason.IsCooldown(story.Skips.First().Reason)));
         Assert.Equal(misfires, story.Skips.Count(skip => skip.Unintended));
-        Assert.Equal(Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d), Planned(story).Concat(Skipped(story)).Order());
+        Assert.Equal(Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d), PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order());
     }
 
     [Theory]
@@ -154,13 +154,13 @@ public sealed class CooldownSpec
     [InlineData(CatchUp.All, 500, 420)]
     public void Keeps_elapsing_during_a_pause(CatchUp policy, double resumed, double next)
     {
-        var story = Ran(Cooling with { Misfire = MisfirePolicy.Default with { Policy = policy } });
+        var story = AfterFirstRun(CooldownJob with { Misfire = MisfirePolicy.Default with { Policy = policy } });
         story.Pause();
 
         story.At(resumed).Resume();
 
-        Assert.Equal([60, next], Planned(Through(story, 600)));
-        Assert.Equal(Enumerable.Range(1, 10).Select(minute => minute * 60d), Planned(story).Concat(Skipped(story)).Order());
+        Assert.Equal([60, next], PlannedDueTimes(PlanThrough(story, 600)));
+        Assert.Equal(Enumerable.Range(1, 10).Select(minute => minute * 60d), PlannedDueTimes(story).Concat(SkippedDueTimes(story)).Order());
     }
 
     [Theory]
@@ -170,55 +170,55 @@ public sealed class CooldownSpec
     [InlineData(0, 300, 420)]
     public void An_edited_cooldown_counts_from_the_previous_run(int before, int after, double next)
     {
-        var story = Through(Ran(Cooling with { Cooldown = TimeSpan.FromSeconds(before) }), 110);
+        var story = PlanThrough(AfterFirstRun(CooldownJob with { Cooldown = TimeSpan.FromSeconds(before) }), 110);
 
-        story.Put(Cooling with { Cooldown = TimeSpan.FromSeconds(after) });
-        story.DisarmsAll();
+        story.Put(CooldownJob with { Cooldown = TimeSpan.FromSeconds(after) });
+        story.DisarmAll();
 
-        Assert.Equal([next], Through(story, next).OpenDues);
+        Assert.Equal([next], PlanThrough(story, next).OpenDueTimes);
         Assert.Equal(after == 0, story.Job.LastRunEnd is null);
     }
 
     [Fact]
     public void A_recreated_job_does_not_inherit_the_cooldown()
     {
-        var story = Ran(Cooling);
+        var story = AfterFirstRun(CooldownJob);
 
         story.Delete();
-        story.Put(Cooling);
+        story.Put(CooldownJob);
 
-        Assert.Equal([120], Through(story, 120).OpenDues);
+        Assert.Equal([120], PlanThrough(story, 120).OpenDueTimes);
     }
 
     [Fact]
     public void Reports_cooldown_skips_to_dependent_jobs_as_expected()
     {
-        var story = new Story { Followers = [JobId.Of("next")] };
-        story.Put(Cooling);
+        var story = new Story { Dependents = [JobId.Of("next")] };
+        story.Put(CooldownJob);
 
-        Through(story, 130).Finishes(story.First(60), Outcome.Succeeded);
-        var skips = Through(story, 180).Job.ParentOutbox.Undelivered.Where(end => end.Outcome == Outcome.Skipped);
+        PlanThrough(story, 130).Finish(story.FirstAttempt(60), Outcome.Succeeded);
+        var skips = PlanThrough(story, 180).Job.ParentOutbox.Undelivered.Where(end => end.Outcome == Outcome.Skipped);
 
         Assert.Equal([true, true], skips.Select(end => end.Cause!.Expected));
     }
 
     /// <summary>Creates a scenario in which the run due at 60 s succeeded at 70 s.</summary>
-    private static Story Ran(JobDefinition job)
+    private static Story AfterFirstRun(JobDefinition job)
     {
-        var story = Through(Story.Of(job), 70);
-        story.Finishes(story.First(60), Outcome.Succeeded);
+        var story = PlanThrough(Story.Create(job), 70);
+        story.Finish(story.FirstAttempt(60), Outcome.Succeeded);
         return story;
     }
 
     /// <summary>Plans once per second, like a scheduler without an outage.</summary>
-    private static Story Through(Story story, double end)
+    private static Story PlanThrough(Story story, double end)
     {
         for (var second = Math.Floor(Story.Seconds(story.Now)) + 1; second < end; second++) story.At(second).Plan();
         return story.At(end).Plan();
     }
 
-    private static double[] Planned(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
+    private static double[] PlannedDueTimes(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
 
-    private static double[] Skipped(Story story) =>
-        [.. story.Skips.SelectMany(skip => DueTimes.Between(Cooling, skip.After, skip.Through)).Select(Story.Seconds)];
+    private static double[] SkippedDueTimes(Story story) =>
+        [.. story.Skips.SelectMany(skip => DueTimes.Between(CooldownJob, skip.After, skip.Through)).Select(Story.Seconds)];
 }

@@ -14,10 +14,10 @@ public sealed class DependencyGraphSpec
         Save("c", "a", "b");
         Save("b", "a");
 
-        Assert.Equal(Ids("b", "c"), graph.Followers[JobId.Of("a")]);
+        Assert.Equal(Ids("b", "c"), graph.Dependents[JobId.Of("a")]);
         Save("c");
-        Assert.Equal(Ids("b"), graph.Followers[JobId.Of("a")]);
-        Assert.DoesNotContain(JobId.Of("b"), graph.Followers.Keys);
+        Assert.Equal(Ids("b"), graph.Dependents[JobId.Of("a")]);
+        Assert.DoesNotContain(JobId.Of("b"), graph.Dependents.Keys);
     }
 
     [Fact]
@@ -26,9 +26,9 @@ public sealed class DependencyGraphSpec
         Save("b", "a");
         Save("c", "x", "b");
 
-        Assert.Equal(Ids("a", "b", "c", "a"), graph.CircleOf(JobId.Of("a"), Ids("y", "c"))!.Value);
-        Assert.Equal(Ids("a", "a"), graph.CircleOf(JobId.Of("a"), Ids("a"))!.Value);
-        Assert.Null(graph.CircleOf(JobId.Of("a"), Ids("x", "y")));
+        Assert.Equal(Ids("a", "b", "c", "a"), graph.FindCycle(JobId.Of("a"), Ids("y", "c"))!.Value);
+        Assert.Equal(Ids("a", "a"), graph.FindCycle(JobId.Of("a"), Ids("a"))!.Value);
+        Assert.Null(graph.FindCycle(JobId.Of("a"), Ids("x", "y")));
     }
 
     [Fact]
@@ -36,10 +36,10 @@ public sealed class DependencyGraphSpec
     {
         var reservation = graph.Reserve(JobId.Of("b"), Ids("a"));
 
-        Assert.NotNull(graph.CircleOf(JobId.Of("a"), Ids("b")));
-        Assert.Equal(Ids("b"), graph.Followers[JobId.Of("a")]);
-        graph.Settle(JobId.Of("b"), reservation, []);
-        Assert.Null(graph.CircleOf(JobId.Of("a"), Ids("b")));
+        Assert.NotNull(graph.FindCycle(JobId.Of("a"), Ids("b")));
+        Assert.Equal(Ids("b"), graph.Dependents[JobId.Of("a")]);
+        graph.Commit(JobId.Of("b"), reservation, []);
+        Assert.Null(graph.FindCycle(JobId.Of("a"), Ids("b")));
     }
 
     [Fact]
@@ -49,12 +49,12 @@ public sealed class DependencyGraphSpec
         var first = graph.Reserve(JobId.Of("b"), Ids("x"));
         var second = graph.Reserve(JobId.Of("b"), Ids("y"));
 
-        Assert.Equal(Ids("a", "x", "y"), graph.Followers.Keys.Order());
+        Assert.Equal(Ids("a", "x", "y"), graph.Dependents.Keys.Order());
         Assert.Equal(Ids("a", "x", "y"), Assert.Single(graph.Parents).Value.Order());
-        graph.Settle(JobId.Of("b"), first, Ids("x"));
-        Assert.Equal(Ids("x", "y"), graph.Followers.Keys.Order());
-        graph.Settle(JobId.Of("b"), second, Ids("y"));
-        Assert.Equal(Ids("y"), graph.Followers.Keys.Order());
+        graph.Commit(JobId.Of("b"), first, Ids("x"));
+        Assert.Equal(Ids("x", "y"), graph.Dependents.Keys.Order());
+        graph.Commit(JobId.Of("b"), second, Ids("y"));
+        Assert.Equal(Ids("y"), graph.Dependents.Keys.Order());
     }
 
     [Fact]
@@ -64,13 +64,13 @@ public sealed class DependencyGraphSpec
         Save("b2", "a");
         Save("c", "a");
 
-        graph.SettleAll(job => job.Value.StartsWith('b'), [KeyValuePair.Create(JobId.Of("b2"), Ids("x"))]);
+        graph.CommitPartition(job => job.Value.StartsWith('b'), [KeyValuePair.Create(JobId.Of("b2"), Ids("x"))]);
 
-        Assert.Equal(Ids("c"), graph.Followers[JobId.Of("a")]);
-        Assert.Equal(Ids("b2"), graph.Followers[JobId.Of("x")]);
+        Assert.Equal(Ids("c"), graph.Dependents[JobId.Of("a")]);
+        Assert.Equal(Ids("b2"), graph.Dependents[JobId.Of("x")]);
     }
 
-    private void Save(string job, params string[] parents) => graph.Settle(JobId.Of(job), 0, Ids(parents));
+    private void Save(string job, params string[] parents) => graph.Commit(JobId.Of(job), 0, Ids(parents));
 
     private static ImmutableArray<JobId> Ids(params string[] names) => [.. names.Select(JobId.Of)];
 }

@@ -26,11 +26,11 @@ public sealed class ExitCodesSpec
     [InlineData(Failed, 24, false)] // As an executor of release 0.2.0 reports it.
     public void Retries_unless_the_command_itself_exited_with_a_listed_code(Outcome outcome, int? code, bool isRetried)
     {
-        var story = Story.Of(Job).At(60).Plan();
+        var story = Story.Create(Job).At(60).Plan();
 
-        story.EndsAs(story.First(60), Result(story, outcome, code));
+        story.FinishWith(story.FirstAttempt(60), Result(story, outcome, code));
 
-        Assert.Equal(isRetried ? [] : [outcome], story.Ends.Select(end => end.Outcome));
+        Assert.Equal(isRetried ? [] : [outcome], story.EndedExecutions.Select(end => end.Outcome));
         Assert.Equal(isRetried ? 2 : null, story.Job.Open.SingleOrDefault()?.Attempts.Length);
     }
 
@@ -39,29 +39,29 @@ public sealed class ExitCodesSpec
     {
         var story = Story.OnThreeNodes(Job with { Target = Target.AnyOneNode with { Nodes = null } }).At(60).Plan();
 
-        story.EndsAs(story.First(60, "a"), Result(story, Failed, 2));
-        story.EndsAs(story.First(60, "b"), Result(story, Failed, 3));
-        story.EndsAs(story.First(60, "c"), Result(story, Succeeded, 24));
-        var retry = Assert.Single(story.Job.Open[0].Attempts, attempt => !attempt.IsOver).Id;
-        story.EndsAs(retry, Result(story, Succeeded, 0));
+        story.FinishWith(story.FirstAttempt(60, "a"), Result(story, Failed, 2));
+        story.FinishWith(story.FirstAttempt(60, "b"), Result(story, Failed, 3));
+        story.FinishWith(story.FirstAttempt(60, "c"), Result(story, Succeeded, 24));
+        var retry = Assert.Single(story.Job.Open[0].Attempts, attempt => !attempt.IsFinished).Id;
+        story.FinishWith(retry, Result(story, Succeeded, 0));
 
-        Assert.Equal(("b", Failed, 1), (retry.Node, Assert.Single(story.Ends).Outcome, story.Job.ConsecutiveFailures));
+        Assert.Equal(("b", Failed, 1), (retry.Node, Assert.Single(story.EndedExecutions).Outcome, story.Job.ConsecutiveFailures));
     }
 
     [Fact]
     public void Only_the_success_exit_codes_affect_an_armed_attempt()
     {
-        Assert.True(Job.LaunchesLike(Job with { Work = Work with { NoRetryExitCodes = [] } }));
-        Assert.False(Job.LaunchesLike(Job with { Work = Work with { SuccessExitCodes = [] } }));
+        Assert.True(Job.HasSameLaunches(Job with { Work = Work with { NoRetryExitCodes = [] } }));
+        Assert.False(Job.HasSameLaunches(Job with { Work = Work with { SuccessExitCodes = [] } }));
     }
 
     [Fact]
     public void The_fast_path_keeps_the_real_exit_code()
     {
-        var story = Story.Of(Story.Definition("* * * * * *") with { Work = Work }).At(1);
-        var steady = SteadyJob.Of(story.Job, story.PlanningContext)!;
+        var story = Story.Create(Story.Definition("* * * * * *") with { Work = Work }).At(1);
+        var steady = SteadyJob.TryCreate(story.Job, story.PlanningContext)!;
 
-        Assert.Equal(24, steady.Succeed(story.Nodes[0].Incarnation, story.First(1), Result(story, Succeeded, 24), story.PlanningContext)?.Result.ExitCode);
+        Assert.Equal(24, steady.TryRecordSuccess(story.Nodes[0].Incarnation, story.FirstAttempt(1), Result(story, Succeeded, 24), story.PlanningContext)?.Result.ExitCode);
     }
 
     [Theory]
@@ -74,8 +74,8 @@ public sealed class ExitCodesSpec
         var node = new NodeView("old", "", [NodeRoles.Executor], tags.Add("dc", dc), "up", null, null, null, null) { IsLinked = true, Version = version };
         var job = Job with { Target = Target.AnyOneNode with { Tags = tags.Add("dc", "eu") } };
 
-        Assert.Equal(warns, JobWarnings.OfOldExecutors(job, [node]).Any(warning => warning.EndsWith("upgrade old", StringComparison.Ordinal)));
-        Assert.Empty(JobWarnings.OfOldExecutors(job with { Work = Work with { SuccessExitCodes = [] } }, [node]));
+        Assert.Equal(warns, JobWarnings.ForOldExecutors(job, [node]).Any(warning => warning.EndsWith("upgrade old", StringComparison.Ordinal)));
+        Assert.Empty(JobWarnings.ForOldExecutors(job with { Work = Work with { SuccessExitCodes = [] } }, [node]));
     }
 
     [Theory]
@@ -86,7 +86,7 @@ public sealed class ExitCodesSpec
     {
         Assert.True(JobDocument.TryRead(Document($$"""{"kind":"shell","command":"x","{{field}}":{{codes}}}"""), null, out var job, out _));
 
-        Assert.Equal($"work.{field}", JobFormats.Format3Feature(job));
+        Assert.Equal($"work.{field}", JobFormats.FindFormat3Feature(job));
     }
 
     [Theory]

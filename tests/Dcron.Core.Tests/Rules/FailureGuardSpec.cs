@@ -11,7 +11,7 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class FailureGuardSpec
 {
-    private static readonly JobId J = JobId.Of("j");
+    private static readonly JobId JobName = JobId.Of("j");
 
     [Theory]
     [InlineData(true, Failed, TimedOut, Lost)]
@@ -20,9 +20,9 @@ public sealed class FailureGuardSpec
     [InlineData(false, Failed, Failed, Succeeded, Failed, Failed)]
     public void Pauses_after_consecutive_failures(bool isPaused, params Outcome[] outcomes)
     {
-        var story = Story.Of(Guarded(3));
+        var story = Story.Create(GuardedJob(3));
 
-        foreach (var outcome in outcomes) Next(story, outcome);
+        foreach (var outcome in outcomes) RunNext(story, outcome);
 
         Assert.Equal(isPaused ? Pause.ByFailureGuard : null, story.Job.Pause?.By);
     }
@@ -30,12 +30,12 @@ public sealed class FailureGuardSpec
     [Fact]
     public void The_last_failed_retry_pauses_the_job_atomically_with_a_reason()
     {
-        var story = Story.Of(Guarded(1) with { Retry = RetryPolicy.None with { Attempts = 2 } });
-        Next(story, Failed);
+        var story = Story.Create(GuardedJob(1) with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        RunNext(story, Failed);
         var decision = new Decision(story.Job, story.PlanningContext);
         Assert.Null(story.Job.Pause);
 
-        Results.Finish(decision, story.First(10) with { Number = 2 }, new(Failed, 1, "exit code 1", story.Now, story.Now));
+        Results.Finish(decision, story.FirstAttempt(10) with { Number = 2 }, new(Failed, 1, "exit code 1", story.Now, story.Now));
 
         Assert.Equal(["AttemptFinished", "ExecutionEnded", "Paused"], decision.Events.Select(e => e.GetType().Name));
         Assert.True(decision.State!.Pause is { IsAutomatic: true, Until: null });
@@ -49,12 +49,12 @@ public sealed class FailureGuardSpec
     [InlineData(OverlapPolicy.Replace)]
     public void Arms_no_attempt_that_could_start_after_the_limit_is_reached(OverlapPolicy overlap)
     {
-        var story = Story.Of(Guarded(1) with { Overlap = overlap });
+        var story = Story.Create(GuardedJob(1) with { Overlap = overlap });
         Assert.Empty(story.Job.Open);
         Assert.Equal(Story.Noon.AddSeconds(10), story.WakeAt);
 
-        foreach (var second in new[] { 10, 19, 20, 30 }) Assert.Equal([story.First(10)], Armed(story.At(second).Plan()));
-        story.Finishes(story.First(10), Failed);
+        foreach (var second in new[] { 10, 19, 20, 30 }) Assert.Equal([story.FirstAttempt(10)], ArmedAttempts(story.At(second).Plan()));
+        story.Finish(story.FirstAttempt(10), Failed);
 
         Assert.Empty(story.At(100).Plan().Job.Open);
         Assert.NotNull(story.Job.Pause);
@@ -63,28 +63,28 @@ public sealed class FailureGuardSpec
     [Fact]
     public void Limits_overlapping_runs_to_the_number_of_remaining_failures()
     {
-        var story = Story.Of(Guarded(2));
+        var story = Story.Create(GuardedJob(2));
         foreach (var second in new[] { 10, 20, 30, 40 }) story.At(second).Plan();
         var third = story.Job.Open[2];
 
-        Assert.Equal([story.First(10), story.First(20)], Armed(story));
-        Assert.Contains("waiting for j.20260302T120010Z", OverlapRules.WhyItWaits(story.Job, third, third.Attempts[0], story.Now));
-        story.Finishes(story.First(10), Failed);
-        Assert.Equal([story.First(20)], Armed(story));
-        story.At(41).Finishes(story.First(20), Succeeded);
-        Assert.Equal([story.First(30), story.First(40)], Armed(story));
-        Assert.Equal(story.Now, PendingPlacement.TurnAt(story.Job.Definition, story.Job.Last, asked: null, third.Due));
+        Assert.Equal([story.FirstAttempt(10), story.FirstAttempt(20)], ArmedAttempts(story));
+        Assert.Contains("waiting for j.20260302T120010Z", OverlapRules.WhyWaiting(story.Job, third, third.Attempts[0], story.Now));
+        story.Finish(story.FirstAttempt(10), Failed);
+        Assert.Equal([story.FirstAttempt(20)], ArmedAttempts(story));
+        story.At(41).Finish(story.FirstAttempt(20), Succeeded);
+        Assert.Equal([story.FirstAttempt(30), story.FirstAttempt(40)], ArmedAttempts(story));
+        Assert.Equal(story.Now, PendingPlacement.GetUnblockedTime(story.Job.Definition, story.Job.Last, asked: null, third.Due));
     }
 
     [Fact]
     public void Resuming_resets_the_count_even_after_an_operator_replaced_the_pause()
     {
-        var story = Story.Of(Guarded(2));
+        var story = Story.Create(GuardedJob(2));
         for (var round = 0; round < 3; round++)
         {
-            Next(story, Failed);
+            RunNext(story, Failed);
             Assert.Null(story.Job.Pause);
-            Next(story, Failed);
+            RunNext(story, Failed);
             Assert.StartsWith("2 consecutive executions failed", story.Job.Pause?.Reason);
 
             if (round == 1) story.Pause();
@@ -95,8 +95,8 @@ public sealed class FailureGuardSpec
     [Fact]
     public void Resuming_keeps_the_count_of_a_job_without_a_failure_guard()
     {
-        var story = Story.Of(Guarded(0));
-        Next(story, Failed);
+        var story = Story.Create(GuardedJob(0));
+        RunNext(story, Failed);
         story.Pause();
         story.Resume();
 
@@ -108,11 +108,11 @@ public sealed class FailureGuardSpec
     [InlineData(60, Pause.ByFailureGuard)]
     public void Replaces_a_timed_pause_but_not_an_indefinite_one(int? seconds, string author)
     {
-        var story = Story.Of(Guarded(1)).At(10).Plan();
-        story.Starts(story.First(10));
-        story.Ask(new JobCommand.Pause(J, "") { By = "ada", Until = seconds is { } s ? Story.Noon.AddSeconds(s) : null });
+        var story = Story.Create(GuardedJob(1)).At(10).Plan();
+        story.MarkStarted(story.FirstAttempt(10));
+        story.Send(new JobCommand.Pause(JobName, "") { By = "ada", Until = seconds is { } s ? Story.Noon.AddSeconds(s) : null });
 
-        story.Finishes(story.First(10), Failed);
+        story.Finish(story.FirstAttempt(10), Failed);
 
         Assert.Equal(author, story.At(100).Plan().Job.Pause?.By);
     }
@@ -121,15 +121,15 @@ public sealed class FailureGuardSpec
     public void The_end_of_a_cluster_pause_neither_resets_the_count_nor_resumes_the_job()
     {
         var all = new PauseRules(1, [new PauseRule(null, "maintenance", "ada", Story.Noon, null)]);
-        var story = Story.Of(Guarded(2));
-        Next(story, Failed);
-        story.Follow(all);
-        story.Follow(PauseRules.None);
+        var story = Story.Create(GuardedJob(2));
+        RunNext(story, Failed);
+        story.SetPauseRules(all);
+        story.SetPauseRules(PauseRules.None);
 
-        story.At(20).Plan().Starts(story.First(20));
-        story.Follow(all);
-        story.Finishes(story.First(20), Failed);
-        story.Follow(PauseRules.None);
+        story.At(20).Plan().MarkStarted(story.FirstAttempt(20));
+        story.SetPauseRules(all);
+        story.Finish(story.FirstAttempt(20), Failed);
+        story.SetPauseRules(PauseRules.None);
 
         Assert.Equal(Pause.ByFailureGuard, story.Job.Pause?.By);
     }
@@ -137,16 +137,16 @@ public sealed class FailureGuardSpec
     [Fact]
     public void Manual_runs_count_and_do_not_resume_the_job()
     {
-        var story = Story.Of(Guarded(1));
+        var story = Story.Create(GuardedJob(1));
         story.Run("one");
-        story.Ask(new JobCommand.Run(J, "forced") { Force = true });
+        story.Send(new JobCommand.Run(JobName, "forced") { Force = true });
         story.Run("waits");
-        Assert.Equal(["one", "forced"], Armed(story).Select(id => id.Execution.Suffix));
+        Assert.Equal(["one", "forced"], ArmedAttempts(story).Select(id => id.Execution.Suffix));
 
-        story.Finishes(Armed(story)[0], Failed);
+        story.Finish(ArmedAttempts(story)[0], Failed);
         var pause = story.Job.Pause;
-        story.Finishes(Armed(story)[0], Failed);
-        story.Finishes(Armed(story).Single(), Succeeded);
+        story.Finish(ArmedAttempts(story)[0], Failed);
+        story.Finish(ArmedAttempts(story).Single(), Succeeded);
 
         Assert.Equal((Pause.ByFailureGuard, pause, 0), (pause?.By, story.Job.Pause, story.Job.ConsecutiveFailures));
     }
@@ -154,14 +154,14 @@ public sealed class FailureGuardSpec
     [Fact]
     public void A_parallel_backfill_stops_at_the_limit_and_continues_after_the_resume()
     {
-        var story = Story.Of(Guarded(2));
+        var story = Story.Create(GuardedJob(2));
         DateTimeOffset[] due = [.. Enumerable.Range(-6, 5).Select(i => Story.Noon.AddSeconds(10 * i))];
-        story.Ask(new JobCommand.Backfill(J, "b1", story.Job.Revision, due[0], due[^1], [.. due], MaxParallel: 5));
+        story.Send(new JobCommand.Backfill(JobName, "b1", story.Job.Revision, due[0], due[^1], [.. due], MaxParallel: 5));
 
-        while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Failed);
+        while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Failed);
         Assert.Equal((2, 3), (story.Planned.Count(), story.Job.Backfill!.Left.Length));
         story.Resume();
-        while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Succeeded);
+        while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Succeeded);
 
         Assert.Equal((2, 3), (story.Job.Backfill.Failed, story.Job.Backfill.Succeeded));
     }
@@ -169,30 +169,30 @@ public sealed class FailureGuardSpec
     [Fact]
     public void A_catch_up_and_a_burst_of_upstream_runs_stop_at_the_limit()
     {
-        var late = Story.Of(Guarded(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) }).At(600).Plan();
-        var follower = Story.Of(Story.After(AfterOn.Success, AfterJoin.All, "a") with { PauseAfterFailures = 2 }).At(600);
-        for (var i = 1; i <= 5; i++) follower.Hears("a", i, number: i);
+        var late = Story.Create(GuardedJob(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) }).At(600).Plan();
+        var dependent = Story.Create(Story.DependentJob(AfterOn.Success, AfterJoin.All, "a") with { PauseAfterFailures = 2 }).At(600);
+        for (var i = 1; i <= 5; i++) dependent.ReceiveUpstreamResult("a", i, number: i);
 
-        foreach (var story in new[] { late, follower })
+        foreach (var story in new[] { late, dependent })
         {
-            while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Failed);
+            while (ArmedAttempts(story) is [var attempt, ..]) story.Finish(attempt, Failed);
 
             Assert.Equal(2, story.Job.Counters.Failed);
-            Assert.All(story.Ends.Skip(2), end => Assert.Equal((Cancelled, "the job was paused before it started"), (end.Outcome, end.Reason)));
-            Assert.Equal(story.Planned.Count(), story.Ends.Count());
+            Assert.All(story.EndedExecutions.Skip(2), end => Assert.Equal((Cancelled, "the job was paused before it started"), (end.Outcome, end.Reason)));
+            Assert.Equal(story.Planned.Count(), story.EndedExecutions.Count());
         }
     }
 
     [Fact]
     public void Adding_the_limit_revokes_armed_attempts_and_applies_at_the_next_failure()
     {
-        var story = Story.Of(Guarded(0));
-        for (var i = 0; i < 3; i++) Next(story, Failed);
+        var story = Story.Create(GuardedJob(0));
+        for (var i = 0; i < 3; i++) RunNext(story, Failed);
 
-        story.Put(Guarded(2));
-        story.DisarmsAll();
+        story.Put(GuardedJob(2));
+        story.DisarmAll();
         Assert.True(story.Job is { Open.IsEmpty: true, Pause: null });
-        Next(story, Failed);
+        RunNext(story, Failed);
 
         Assert.StartsWith("4 consecutive executions failed", story.Job.Pause?.Reason);
     }
@@ -200,30 +200,30 @@ public sealed class FailureGuardSpec
     [Fact]
     public void A_crontab_line_cannot_set_a_failure_guard_or_exit_codes()
     {
-        var line = Assert.Single(new EditedCrontab(EditedCrontab.OfSystem).Read("0 3 * * * root backup\n").Lines).Declared;
+        var line = Assert.Single(new EditedCrontab(EditedCrontab.SystemFile).Read("0 3 * * * root backup\n").Lines).DeclaredJob;
         var work = (ShellWork)line.Work;
 
-        var admitted = WatchedJobs.Admit(line with { PauseAfterFailures = 1, Work = work with { SuccessExitCodes = [1] } }, line.Crontab!.Nodes[0]);
+        var admitted = WatchedJobs.SanitizeDeclaration(line with { PauseAfterFailures = 1, Work = work with { SuccessExitCodes = [1] } }, line.Crontab!.Nodes[0]);
 
         Assert.True(admitted is { PauseAfterFailures: 0, Work: ShellWork { SuccessExitCodes.IsEmpty: true } });
     }
 
     [Theory]
     [InlineData(Pause.ByFailureGuard, null, true)]
-    [InlineData(Runaway.By, null, true)]
-    [InlineData(Runaway.By, "rule", false)]
+    [InlineData(Runaway.PausedBy, null, true)]
+    [InlineData(Runaway.PausedBy, "rule", false)]
     [InlineData("ada", null, false)]
     public void Only_the_pauses_of_the_guards_are_automatic(string by, string? rule, bool isAutomatic) =>
         Assert.Equal(isAutomatic, new Pause(Story.Noon, "") { By = by, Rule = rule }.IsAutomatic);
 
-    private static JobDefinition Guarded(int failures) => Story.Definition("*/10 * * * * *") with { PauseAfterFailures = failures };
+    private static JobDefinition GuardedJob(int failures) => Story.Definition("*/10 * * * * *") with { PauseAfterFailures = failures };
 
-    private static void Next(Story story, Outcome outcome)
+    private static void RunNext(Story story, Outcome outcome)
     {
         var due = Story.Seconds(story.Now) + 10;
-        story.At(due).Plan().Finishes(story.First(due), outcome);
+        story.At(due).Plan().Finish(story.FirstAttempt(due), outcome);
     }
 
-    private static List<AttemptId> Armed(Story story) =>
+    private static List<AttemptId> ArmedAttempts(Story story) =>
         [.. story.Job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Armed).Select(attempt => attempt.Id)];
 }

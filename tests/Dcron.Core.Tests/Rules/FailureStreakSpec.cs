@@ -16,43 +16,43 @@ public sealed class FailureStreakSpec
     [InlineData(0, Cancelled, Skipped)]
     public void Counts_failed_executions_since_the_last_success(int failures, params Outcome[] outcomes)
     {
-        var job = After(outcomes).Job;
+        var job = RunWithOutcomes(outcomes).Job;
 
         Assert.Equal(failures, job.ConsecutiveFailures);
-        Assert.Equal(failures, FailureStreak.Of(job.Last, job.Recent));
-        Assert.Equal(failures, FailureStreak.Of(job.Last, RecentOutcomes.None));
+        Assert.Equal(failures, FailureStreak.FromOutcomes(job.Last, job.Recent));
+        Assert.Equal(failures, FailureStreak.FromOutcomes(job.Last, RecentOutcomes.None));
     }
 
     [Fact]
     public void Counts_an_execution_once_after_its_last_retry()
     {
-        var story = Story.Of(Story.Definition("* * * * *") with { Retry = RetryPolicy.None with { Attempts = 2 } }).At(60).Plan();
+        var story = Story.Create(Story.Definition("* * * * *") with { Retry = RetryPolicy.None with { Attempts = 2 } }).At(60).Plan();
 
-        story.Finishes(story.First(60), Failed);
+        story.Finish(story.FirstAttempt(60), Failed);
         Assert.Equal(0, story.Job.ConsecutiveFailures);
-        story.Finishes(story.First(60) with { Number = 2 }, Failed);
+        story.Finish(story.FirstAttempt(60) with { Number = 2 }, Failed);
         Assert.Equal(1, story.Job.ConsecutiveFailures);
     }
 
     [Fact]
     public void The_count_outlasts_the_kept_outcomes_and_a_restore_from_the_trash()
     {
-        var story = After([.. Enumerable.Repeat(Failed, 25), .. Enumerable.Repeat(Skipped, 25)]);
-        var deleted = DeletedJob.Of(story.Job, story.Now);
+        var story = RunWithOutcomes([.. Enumerable.Repeat(Failed, 25), .. Enumerable.Repeat(Skipped, 25)]);
+        var deleted = DeletedJob.FromState(story.Job, story.Now);
 
         story.Delete();
-        story.Ask(new JobCommand.Put(Story.Definition("@manually")) { Restores = deleted });
+        story.Send(new JobCommand.Put(Story.Definition("@manually")) { Restores = deleted });
 
         Assert.Equal(25, story.Job.ConsecutiveFailures);
     }
 
-    private static Story After(Outcome[] outcomes)
+    private static Story RunWithOutcomes(Outcome[] outcomes)
     {
-        var story = Story.Of("@manually");
+        var story = Story.Create("@manually");
         foreach (var (index, outcome) in outcomes.Index())
         {
             var run = (JobReply.RunAccepted)story.At(index + 1).Run($"r{index}");
-            story.Finishes(new AttemptId(run.Execution, "a", 1), outcome);
+            story.Finish(new AttemptId(run.Execution, "a", 1), outcome);
         }
 
         return story;

@@ -28,7 +28,7 @@ public sealed class JitterPerNodeSpec
         var story = new Story { Nodes = [.. Enumerable.Range(1, 1000).Select(i => Story.Node($"web-{i:0000}", i))] };
         story.Put(Staggered);
 
-        var offsets = Starts(story.At(Due - 15).Plan()).Select(start => start - Due).ToList();
+        var offsets = PlannedStarts(story.At(Due - 15).Plan()).Select(start => start - Due).ToList();
 
         Assert.Equal(1000, offsets.Count);
         Assert.All(offsets, offset => Assert.InRange(offset, 0, 1799));
@@ -38,7 +38,7 @@ public sealed class JitterPerNodeSpec
 
     // A node that changed its offset in an upgrade would run twice within one interval.
     [Fact]
-    public void Node_offsets_are_stable_across_releases() => Assert.Equal([1077, 1383, 596], From(0));
+    public void Node_offsets_are_stable_across_releases() => Assert.Equal([1077, 1383, 596], ExpectedStarts(0));
 
     [Theory]
     [InlineData(Due - 15, Due, Trigger.Schedule)]
@@ -49,7 +49,7 @@ public sealed class JitterPerNodeSpec
     {
         var story = Story.OnThreeNodes(Staggered).At(now).Plan();
 
-        Assert.Equal(From(from), Starts(story));
+        Assert.Equal(ExpectedStarts(from), PlannedStarts(story));
         Assert.Equal(trigger, story.Job.Open[^1].Trigger);
     }
 
@@ -60,9 +60,9 @@ public sealed class JitterPerNodeSpec
     public void Has_no_effect_when_disabled_on_one_node_or_without_jitter(bool perNode, int? nodes, int jitter)
     {
         var job = Staggered with { JitterPerNode = perNode, Target = Target.AnyOneNode with { Nodes = nodes }, Jitter = TimeSpan.FromSeconds(jitter) };
-        var shared = (job with { JitterPerNode = false }).StartOf(Story.Noon.AddSeconds(Due));
+        var shared = (job with { JitterPerNode = false }).GetPlannedStart(Story.Noon.AddSeconds(Due));
 
-        Assert.Equal([Story.Seconds(shared)], Starts(Story.OnThreeNodes(job).At(Due - 15).Plan()).Distinct());
+        Assert.Equal([Story.Seconds(shared)], PlannedStarts(Story.OnThreeNodes(job).At(Due - 15).Plan()).Distinct());
     }
 
     [Fact]
@@ -70,9 +70,9 @@ public sealed class JitterPerNodeSpec
     {
         var story = Story.OnThreeNodes(Staggered with { Overlap = OverlapPolicy.Queue }).At(Due).Plan().At(2 * Due).Plan().At(10_000);
 
-        foreach (var node in Nodes) story.Finishes(story.First(Due, node), Outcome.Succeeded);
+        foreach (var node in Nodes) story.Finish(story.FirstAttempt(Due, node), Outcome.Succeeded);
 
-        Assert.Equal(From(10_000), Starts(story));
+        Assert.Equal(ExpectedStarts(10_000), PlannedStarts(story));
     }
 
     [Fact]
@@ -83,9 +83,9 @@ public sealed class JitterPerNodeSpec
         var waiting = story.At(Due).Plan().Job.Open.Single().Attempts.Single();
         Assert.Equal(Due, Story.Seconds(waiting.StartAt));
 
-        story.Slots.Give(waiting.Id);
+        story.Slots.Grant(waiting.Id);
 
-        Assert.Equal(From(Due + 40), Starts(story.At(Due + 40).Plan()));
+        Assert.Equal(ExpectedStarts(Due + 40), PlannedStarts(story.At(Due + 40).Plan()));
     }
 
     [Theory]
@@ -96,9 +96,9 @@ public sealed class JitterPerNodeSpec
         var story = Story.OnThreeNodes(Staggered with { Overlap = overlap }).At(Due - 15).Plan().At(Due + 1);
 
         story.Put(story.Job.Definition with { Timeout = TimeSpan.FromMinutes(1) });
-        story.DisarmsAll();
+        story.DisarmAll();
 
-        Assert.Equal(From(Due), Starts(story));
+        Assert.Equal(ExpectedStarts(Due), PlannedStarts(story));
         Assert.All(story.Job.Open.Single().Attempts, attempt => Assert.Equal(AttemptPhase.Armed, attempt.Phase));
     }
 
@@ -109,7 +109,7 @@ public sealed class JitterPerNodeSpec
 
         story.Run("m1");
 
-        Assert.Equal([10, 10, 10], Starts(story));
+        Assert.Equal([10, 10, 10], PlannedStarts(story));
     }
 
     [Fact]
@@ -129,7 +129,7 @@ public sealed class JitterPerNodeSpec
         var id = ExecutionId.Scheduled(Staggered.Name, Story.Noon);
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due.AddSeconds(planned), id.Due.AddSeconds(started), null);
 
-        var times = RunTimes.Of(new ExecutionView(id, Trigger.Schedule, 1, [attempt]), Staggered, id.Due.AddHours(1));
+        var times = RunTimes.FromExecution(new ExecutionView(id, Trigger.Schedule, 1, [attempt]), Staggered, id.Due.AddHours(1));
 
         Assert.Equal(TimeSpan.FromSeconds(delay), times.Delay);
     }
@@ -137,13 +137,13 @@ public sealed class JitterPerNodeSpec
     [Fact]
     public void Changing_it_rearms_needs_format_3_and_is_noted_in_crontab_exports()
     {
-        Assert.False(Staggered.LaunchesLike(Staggered with { JitterPerNode = false }));
-        Assert.Equal("jitterPerNode", JobFormats.Format3Feature(Staggered));
+        Assert.False(Staggered.HasSameLaunches(Staggered with { JitterPerNode = false }));
+        Assert.Equal("jitterPerNode", JobFormats.FindFormat3Feature(Staggered));
         Assert.Contains("a crontab cannot express jitter, jitterPerNode", CrontabWriter.Write([Staggered], system: false).Text, StringComparison.Ordinal);
     }
 
-    private static double[] From(double start) => [.. Nodes.Select(node => start + Staggered.OffsetOf(node).TotalSeconds)];
+    private static double[] ExpectedStarts(double start) => [.. Nodes.Select(node => start + Staggered.GetNodeOffset(node).TotalSeconds)];
 
-    private static double[] Starts(Story story) =>
+    private static double[] PlannedStarts(Story story) =>
         [.. story.Job.Open[^1].Attempts.OrderBy(a => a.Id.Node, StringComparer.Ordinal).Select(a => Story.Seconds(a.StartAt))];
 }

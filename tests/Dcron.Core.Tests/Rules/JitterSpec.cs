@@ -15,11 +15,11 @@ public sealed class JitterSpec
             var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(seconds) };
             var at = Story.Noon.AddSeconds(due);
 
-            var start = job.StartOf(at);
+            var start = job.GetPlannedStart(at);
 
             Assert.InRange(start, at, at.AddSeconds(Math.Max(0, seconds - 1)));
             Assert.Equal(0, start.Ticks % TimeSpan.TicksPerSecond);
-            Assert.Equal(start, (job with { Description = "other" }).StartOf(at));
+            Assert.Equal(start, (job with { Description = "other" }).GetPlannedStart(at));
         });
     }
 
@@ -28,7 +28,7 @@ public sealed class JitterSpec
     {
         var job = Story.Definition("@every 1s") with { Jitter = TimeSpan.FromSeconds(10) };
 
-        var counts = Enumerable.Range(0, 10_000).GroupBy(i => (job.StartOf(Story.Noon.AddSeconds(i)) - Story.Noon.AddSeconds(i)).TotalSeconds).Select(g => g.Count()).ToList();
+        var counts = Enumerable.Range(0, 10_000).GroupBy(i => (job.GetPlannedStart(Story.Noon.AddSeconds(i)) - Story.Noon.AddSeconds(i)).TotalSeconds).Select(g => g.Count()).ToList();
 
         Assert.Equal(10, counts.Count);
         Assert.All(counts, count => Assert.InRange(count, 850, 1150));
@@ -37,11 +37,11 @@ public sealed class JitterSpec
     [Fact]
     public void Arms_by_the_due_time_and_starts_later()
     {
-        var story = Story.Of(Story.Definition("@every 60s") with { Jitter = TimeSpan.FromMinutes(5) });
+        var story = Story.Create(Story.Definition("@every 60s") with { Jitter = TimeSpan.FromMinutes(5) });
         var planned = Assert.Single(story.At(45).Plan().Planned);
 
         Assert.Equal(Story.Noon.AddSeconds(60), planned.Execution.Due);
-        Assert.Equal(story.Job.Definition.StartOf(planned.Execution.Due), Assert.Single(planned.Attempts).StartAt);
+        Assert.Equal(story.Job.Definition.GetPlannedStart(planned.Execution.Due), Assert.Single(planned.Attempts).StartAt);
     }
 
     [Fact]
@@ -53,8 +53,8 @@ public sealed class JitterSpec
 
         for (var due = 60; due <= 900; due += 60)
         {
-            var misfire = Misfires.IsMisfire(story.Job.Definition.StartOf(Story.Noon.AddSeconds(due)), story.Now);
-            Assert.Equal(!misfire, story.OpenDues.Contains(due));
+            var misfire = Misfires.IsMisfire(story.Job.Definition.GetPlannedStart(Story.Noon.AddSeconds(due)), story.Now);
+            Assert.Equal(!misfire, story.OpenDueTimes.Contains(due));
             Assert.Equal(misfire, story.Skips.Any(s => s.After < Story.Noon.AddSeconds(due) && Story.Noon.AddSeconds(due) <= s.Through));
         }
 
@@ -64,16 +64,16 @@ public sealed class JitterSpec
     [Fact]
     public void A_pause_within_the_jitter_window_cancels_the_unstarted_attempt()
     {
-        var story = Story.Of(Story.Definition("@every 600s") with { Jitter = TimeSpan.FromMinutes(9) });
+        var story = Story.Create(Story.Definition("@every 600s") with { Jitter = TimeSpan.FromMinutes(9) });
         story.At(590).Plan();
         var attempt = Assert.Single(Assert.Single(story.Planned).Attempts);
         Assert.True(attempt.StartAt > Story.Noon.AddSeconds(600));
 
         story.Now = attempt.StartAt.AddSeconds(-1);
         story.Pause();
-        story.DisarmsAll();
+        story.DisarmAll();
 
         Assert.Empty(story.Job.Open);
-        Assert.Equal(Outcome.Cancelled, Assert.Single(story.Ends).Outcome);
+        Assert.Equal(Outcome.Cancelled, Assert.Single(story.EndedExecutions).Outcome);
     }
 }

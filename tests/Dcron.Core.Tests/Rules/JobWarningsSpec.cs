@@ -23,7 +23,7 @@ public sealed class JobWarningsSpec
         var known = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Node).ToList();
         Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Of("train"), out var schedule, out _));
 
-        Assert.Equal(warning is null ? [] : [warning], (IEnumerable<string>)JobWarnings.Of(Target.AnyOneNode with { Tags = Tags(tags) }, schedule, known, _ => true));
+        Assert.Equal(warning is null ? [] : [warning], (IEnumerable<string>)JobWarnings.Collect(Target.AnyOneNode with { Tags = Tags(tags) }, schedule, known, _ => true));
     }
 
     [Fact]
@@ -31,7 +31,7 @@ public sealed class JobWarningsSpec
     {
         var after = new AfterSchedule([JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")], AfterOn.Success, AfterJoin.All);
 
-        var warnings = JobWarnings.Of(Target.AnyOneNode, after, [Node("a:up")], job => job.Value == "load");
+        var warnings = JobWarnings.Collect(Target.AnyOneNode, after, [Node("a:up")], job => job.Value == "load");
 
         Assert.Equal(["after: job 'extract' does not exist yet", "after: job 'stock' does not exist yet"], warnings);
     }

@@ -9,16 +9,16 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class JoinsSpec
 {
-    private static readonly JobDefinition AfterA = Story.After(AfterOn.Success, AfterJoin.All, "a");
-    private static readonly JobDefinition AfterBoth = Story.After(AfterOn.Success, AfterJoin.All, "a", "b");
-    private static readonly JobDefinition AfterEither = Story.After(AfterOn.Success, AfterJoin.Any, "a", "b");
+    private static readonly JobDefinition AfterA = Story.DependentJob(AfterOn.Success, AfterJoin.All, "a");
+    private static readonly JobDefinition AfterBoth = Story.DependentJob(AfterOn.Success, AfterJoin.All, "a", "b");
+    private static readonly JobDefinition AfterEither = Story.DependentJob(AfterOn.Success, AfterJoin.Any, "a", "b");
 
     [Fact]
     public void Runs_for_the_due_time_of_its_upstream_job()
     {
-        var story = Story.Of(AfterA).At(65);
+        var story = Story.Create(AfterA).At(65);
 
-        story.Hears("a", 60);
+        story.ReceiveUpstreamResult("a", 60);
 
         var planned = Assert.Single(story.Planned);
         Assert.Equal((Story.Noon.AddSeconds(60), "", Trigger.After), (planned.Execution.Due, planned.Execution.Suffix, planned.Trigger));
@@ -28,9 +28,9 @@ public sealed class JoinsSpec
     [Fact]
     public void Inherits_the_suffix_of_a_manual_upstream_run()
     {
-        var story = Story.Of(AfterA).At(65);
+        var story = Story.Create(AfterA).At(65);
 
-        story.Hears("a", 60, suffix: "m1");
+        story.ReceiveUpstreamResult("a", 60, suffix: "m1");
 
         Assert.Equal("m1", Assert.Single(story.Planned).Execution.Suffix);
     }
@@ -43,9 +43,9 @@ public sealed class JoinsSpec
     {
         foreach (var outcome in Enum.GetValues<Outcome>())
         {
-            var story = Story.Of(Story.After(on, AfterJoin.All, "a")).At(65);
+            var story = Story.Create(Story.DependentJob(on, AfterJoin.All, "a")).At(65);
 
-            story.Hears("a", 60, outcome);
+            story.ReceiveUpstreamResult("a", 60, outcome);
 
             Assert.Equal(wanted.Contains(outcome) ? 1 : 0, story.Planned.Count());
             if (!wanted.Contains(outcome)) Assert.Matches($"^after: 'a' .*, so 'j' did not run{(on == AfterOn.Success ? "" : $": it runs on {on.ToString().ToLowerInvariant()}")}$", Assert.Single(Skips(story)).Reason);
@@ -55,24 +55,24 @@ public sealed class JoinsSpec
     [Fact]
     public void Waits_for_all_upstream_results_of_the_same_due_time()
     {
-        var story = Story.Of(AfterBoth).At(65);
+        var story = Story.Create(AfterBoth).At(65);
 
-        story.Hears("a", 60);
-        story.Hears("b", 120);
+        story.ReceiveUpstreamResult("a", 60);
+        story.ReceiveUpstreamResult("b", 120);
         Assert.Empty(story.Planned);
-        story.Hears("b", 60, number: 2);
+        story.ReceiveUpstreamResult("b", 60, number: 2);
 
         Assert.Equal(Story.Noon.AddSeconds(60), Assert.Single(story.Planned).Execution.Due);
-        Assert.Equal(Story.Noon.AddSeconds(120), Assert.Single(story.Job.FollowerInbox.Joins).Due);
+        Assert.Equal(Story.Noon.AddSeconds(120), Assert.Single(story.Job.DependentInbox.Joins).Due);
     }
 
     [Fact]
     public void Distinguishes_runs_in_the_same_second_by_their_suffix()
     {
-        var story = Story.Of(AfterBoth).At(65);
+        var story = Story.Create(AfterBoth).At(65);
 
-        story.Hears("a", 60, suffix: "m1");
-        story.Hears("b", 60, suffix: "m2");
+        story.ReceiveUpstreamResult("a", 60, suffix: "m1");
+        story.ReceiveUpstreamResult("b", 60, suffix: "m2");
 
         Assert.Empty(story.Planned);
     }
@@ -80,37 +80,37 @@ public sealed class JoinsSpec
     [Fact]
     public void Is_skipped_once_when_a_join_becomes_unsatisfiable()
     {
-        var story = Story.Of(AfterBoth).At(65);
+        var story = Story.Create(AfterBoth).At(65);
 
-        story.Hears("a", 60, Outcome.Failed);
-        story.Hears("b", 60);
+        story.ReceiveUpstreamResult("a", 60, Outcome.Failed);
+        story.ReceiveUpstreamResult("b", 60);
 
         Assert.Empty(story.Planned);
         Assert.Single(Skips(story));
-        Assert.Empty(story.Job.FollowerInbox.Joins);
+        Assert.Empty(story.Job.DependentInbox.Joins);
     }
 
     [Fact]
     public void Join_any_runs_once_after_the_first_success()
     {
-        var story = Story.Of(AfterEither).At(65);
+        var story = Story.Create(AfterEither).At(65);
 
-        story.Hears("a", 60);
-        story.Hears("b", 60);
+        story.ReceiveUpstreamResult("a", 60);
+        story.ReceiveUpstreamResult("b", 60);
 
         Assert.Single(story.Planned);
         Assert.Empty(Skips(story));
-        Assert.Empty(story.Job.FollowerInbox.Joins);
+        Assert.Empty(story.Job.DependentInbox.Joins);
     }
 
     [Fact]
     public void Join_any_is_skipped_when_no_upstream_result_matches()
     {
-        var story = Story.Of(AfterEither).At(65);
+        var story = Story.Create(AfterEither).At(65);
 
-        story.Hears("a", 60, Outcome.Failed);
+        story.ReceiveUpstreamResult("a", 60, Outcome.Failed);
         Assert.Empty(Skips(story));
-        story.Hears("b", 60, Outcome.Lost);
+        story.ReceiveUpstreamResult("b", 60, Outcome.Lost);
 
         Assert.Contains("'b' was lost", Assert.Single(Skips(story)).Reason);
     }
@@ -118,24 +118,24 @@ public sealed class JoinsSpec
     [Fact]
     public void Ignores_duplicate_and_outdated_upstream_results()
     {
-        var story = Story.Of(AfterA).At(65);
-        story.Hears("a", 60, number: 5);
-        story.Finishes(First(story), Outcome.Succeeded);
+        var story = Story.Create(AfterA).At(65);
+        story.ReceiveUpstreamResult("a", 60, number: 5);
+        story.Finish(FirstOpenAttempt(story), Outcome.Succeeded);
 
-        story.Hears("a", 60, number: 5);
-        story.Hears("a", 30, number: 4);
+        story.ReceiveUpstreamResult("a", 60, number: 5);
+        story.ReceiveUpstreamResult("a", 30, number: 4);
         Assert.Single(story.Planned);
 
-        story.Hears("a", 61, number: 6);
+        story.ReceiveUpstreamResult("a", 61, number: 6);
         Assert.Equal(2, story.Planned.Count());
     }
 
     [Fact]
     public void Ignores_results_of_unrelated_jobs_and_from_before_its_creation()
     {
-        var story = Story.Of(AfterA).At(65);
-        story.Hears("x", 60);
-        story.At(-1).Hears("a", -60);
+        var story = Story.Create(AfterA).At(65);
+        story.ReceiveUpstreamResult("x", 60);
+        story.At(-1).ReceiveUpstreamResult("a", -60);
 
         Assert.DoesNotContain(story.Events, e => e is JobEvent.ParentEnded);
     }
@@ -143,10 +143,10 @@ public sealed class JoinsSpec
     [Fact]
     public void Waits_for_its_due_time_if_the_upstream_was_killed_early()
     {
-        var story = Story.Of(Story.After(AfterOn.Done, AfterJoin.All, "a")).At(48);
-        story.Hears("a", 60, Outcome.Cancelled);
+        var story = Story.Create(Story.DependentJob(AfterOn.Done, AfterJoin.All, "a")).At(48);
+        story.ReceiveUpstreamResult("a", 60, Outcome.Cancelled);
         Assert.Empty(story.Planned);
-        Assert.Equal(Story.Noon.AddSeconds(49), Planning.WakeAt(story.Job, null, story.PlanningContext));
+        Assert.Equal(Story.Noon.AddSeconds(49), Planning.GetWakeTime(story.Job, null, story.PlanningContext));
 
         story.At(60).Plan();
         Assert.Equal(60, Story.Seconds(Assert.Single(story.Planned).Attempts[0].StartAt));
@@ -155,17 +155,17 @@ public sealed class JoinsSpec
     [Fact]
     public void Changing_upstream_jobs_skips_pending_joins_and_runs_nothing_twice()
     {
-        var story = Story.Of(AfterBoth).At(65);
-        story.Hears("a", 50);
-        story.Hears("b", 50);
-        story.Hears("a", 60, number: 2);
+        var story = Story.Create(AfterBoth).At(65);
+        story.ReceiveUpstreamResult("a", 50);
+        story.ReceiveUpstreamResult("b", 50);
+        story.ReceiveUpstreamResult("a", 60, number: 2);
 
-        story.Put(Story.After(AfterOn.Success, AfterJoin.All, "b"));
+        story.Put(Story.DependentJob(AfterOn.Success, AfterJoin.All, "b"));
         Assert.Contains("edited", Assert.Single(Skips(story)).Reason);
-        story.Hears("b", 50, number: 2);
-        story.Hears("b", 60, number: 3);
-        story.At(71).Hears("b", 70, number: 4);
-        story.DisarmsAll();
+        story.ReceiveUpstreamResult("b", 50, number: 2);
+        story.ReceiveUpstreamResult("b", 60, number: 3);
+        story.At(71).ReceiveUpstreamResult("b", 70, number: 4);
+        story.DisarmAll();
 
         Assert.Equal([50, 70], story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
     }
@@ -173,11 +173,11 @@ public sealed class JoinsSpec
     [Fact]
     public void Keeps_pending_joins_if_an_edit_leaves_the_upstream_jobs_unchanged()
     {
-        var story = Story.Of(AfterBoth).At(65);
-        story.Hears("a", 60);
+        var story = Story.Create(AfterBoth).At(65);
+        story.ReceiveUpstreamResult("a", 60);
 
         story.Put(AfterBoth with { Description = "x" });
-        story.Hears("b", 60);
+        story.ReceiveUpstreamResult("b", 60);
 
         Assert.Single(story.Planned);
     }
@@ -188,10 +188,10 @@ public sealed class JoinsSpec
     [InlineData(CatchUp.All, new double[] { 60, 90 })]
     public void Treats_upstream_results_during_a_pause_as_misfires(CatchUp policy, double[] run)
     {
-        var story = Story.Of(AfterA with { Misfire = new MisfirePolicy(policy, TimeSpan.FromHours(1)) }).At(50);
+        var story = Story.Create(AfterA with { Misfire = new MisfirePolicy(policy, TimeSpan.FromHours(1)) }).At(50);
         story.Pause();
-        story.At(60).Hears("a", 60);
-        story.At(90).Hears("a", 90, number: 2);
+        story.At(60).ReceiveUpstreamResult("a", 60);
+        story.At(90).ReceiveUpstreamResult("a", 90, number: 2);
         Assert.Empty(story.Planned);
 
         story.At(100).Resume();
@@ -204,21 +204,21 @@ public sealed class JoinsSpec
     [Fact]
     public void A_pause_cancels_an_armed_dependent_run()
     {
-        var story = Story.Of(AfterA).At(65);
-        story.Hears("a", 60);
+        var story = Story.Create(AfterA).At(65);
+        story.ReceiveUpstreamResult("a", 60);
 
         story.Pause();
-        story.DisarmsAll();
+        story.DisarmAll();
 
-        Assert.Equal((Outcome.Cancelled, true), (Assert.Single(story.Ends).Outcome, story.Job.Open.IsEmpty));
+        Assert.Equal((Outcome.Cancelled, true), (Assert.Single(story.EndedExecutions).Outcome, story.Job.Open.IsEmpty));
     }
 
     [Fact]
     public void Is_skipped_with_a_reason_if_it_would_overlap()
     {
-        var story = Story.Of(AfterA with { Overlap = OverlapPolicy.Skip }).At(65);
-        story.Hears("a", 60);
-        story.Hears("a", 65, number: 2);
+        var story = Story.Create(AfterA with { Overlap = OverlapPolicy.Skip }).At(65);
+        story.ReceiveUpstreamResult("a", 60);
+        story.ReceiveUpstreamResult("a", 65, number: 2);
 
         Assert.Single(story.Planned);
         Assert.Contains("overlap: j.20260302T120100Z", Assert.Single(Skips(story)).Reason);
@@ -227,25 +227,25 @@ public sealed class JoinsSpec
     [Fact]
     public void Is_skipped_after_the_grace_period_without_a_node()
     {
-        var story = Story.Of(AfterA).At(65);
+        var story = Story.Create(AfterA).At(65);
         story.Nodes = [];
-        story.Hears("a", 60);
-        Assert.Equal(story.Now.AddSeconds(1), Planning.WakeAt(story.Job, null, new PlanningContext(story.Now, default, default, [])));
+        story.ReceiveUpstreamResult("a", 60);
+        Assert.Equal(story.Now.AddSeconds(1), Planning.GetWakeTime(story.Job, null, new PlanningContext(story.Now, default, default, [])));
 
         story.At(74).Plan();
         Assert.Empty(Skips(story));
         story.At(76).Plan();
 
         Assert.Contains("no eligible node", Assert.Single(Skips(story)).Reason);
-        Assert.Empty(story.Job.FollowerInbox.Joins);
+        Assert.Empty(story.Job.DependentInbox.Joins);
     }
 
     [Fact]
     public void Respects_startsAt_and_expiresAt()
     {
-        var story = Story.Of(AfterA with { StartsAt = Story.Noon.AddSeconds(60), ExpiresAt = Story.Noon.AddSeconds(120) }).At(130);
+        var story = Story.Create(AfterA with { StartsAt = Story.Noon.AddSeconds(60), ExpiresAt = Story.Noon.AddSeconds(120) }).At(130);
 
-        foreach (var (due, number) in new (double, long)[] { (59, 1), (60, 2), (120, 3) }) story.Hears("a", due, number: number);
+        foreach (var (due, number) in new (double, long)[] { (59, 1), (60, 2), (120, 3) }) story.ReceiveUpstreamResult("a", due, number: number);
 
         Assert.Equal([60], story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
         Assert.Equal(2, Skips(story).Count());
@@ -258,30 +258,30 @@ public sealed class JoinsSpec
         var end = Gen.Select(Gen.Int[0, 2], Gen.Int[1, 8], Gen.Int[1, 6]);
         Gen.Select(end.Array[1, 60], Gen.Enum<AfterOn>(), Gen.Enum<AfterJoin>()).Seeded().Sample((ends, on, join) =>
         {
-            var story = Story.Of(Story.After(on, join, "p0", "p1", "p2")).At(100);
-            var told = new Dictionary<(int, int), (long Number, Outcome Outcome)>();
+            var story = Story.Create(Story.DependentJob(on, join, "p0", "p1", "p2")).At(100);
+            var delivered = new Dictionary<(int, int), (long Number, Outcome Outcome)>();
             var numbers = new long[3];
             foreach (var (parent, due, outcome) in ends)
             {
                 // A redelivered result keeps its sequence number.
-                if (!told.TryGetValue((parent, due), out var said)) told[(parent, due)] = said = (++numbers[parent], (Outcome)outcome);
-                story.Hears($"p{parent}", due, said.Outcome, said.Number);
+                if (!delivered.TryGetValue((parent, due), out var result)) delivered[(parent, due)] = result = (++numbers[parent], (Outcome)outcome);
+                story.ReceiveUpstreamResult($"p{parent}", due, result.Outcome, result.Number);
             }
 
             var runs = story.Planned.Select(p => p.Execution).ToList();
             Assert.Equal(runs.Distinct(), runs);
-            foreach (var due in told.Keys.Select(k => k.Item2).Distinct())
+            foreach (var due in delivered.Keys.Select(k => k.Item2).Distinct())
             {
                 var at = Story.Noon.AddSeconds(due);
                 var settled = runs.Count(r => r.Due == at) + Skips(story).Count(s => s.Due == at);
-                var waits = story.Job.FollowerInbox.Joins.Count(j => j.Due == at && !j.Settled);
+                var waits = story.Job.DependentInbox.Joins.Count(j => j.Due == at && !j.Settled);
                 Assert.Equal(1, settled + waits);
-                if (told.Keys.Count(k => k.Item2 == due) == 3) Assert.Equal(1, settled);
+                if (delivered.Keys.Count(k => k.Item2 == due) == 3) Assert.Equal(1, settled);
             }
         }, iter: 2000);
     }
 
-    private static AttemptId First(Story story) => story.Job.Open[0].Attempts[0].Id;
+    private static AttemptId FirstOpenAttempt(Story story) => story.Job.Open[0].Attempts[0].Id;
 
     private static IEnumerable<JobEvent.JoinSkipped> Skips(Story story) => story.Events.OfType<JobEvent.JoinSkipped>();
 }

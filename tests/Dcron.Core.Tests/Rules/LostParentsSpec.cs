@@ -13,23 +13,23 @@ public sealed class LostParentsSpec
     [InlineData(AfterJoin.Any, "ba", "a b", true)]
     public void Lists_missing_upstream_jobs_and_whether_they_block_the_job(AfterJoin join, string missing, string named, bool stopped)
     {
-        var job = Story.After(AfterOn.Success, join, "a", "b");
+        var job = Story.DependentJob(AfterOn.Success, join, "a", "b");
 
-        var lost = LostParents.Of(job, parent => !missing.Contains(parent.Value, StringComparison.Ordinal));
+        var lost = MissingParentRules.Find(job, parent => !missing.Contains(parent.Value, StringComparison.Ordinal));
 
-        Assert.Equal((named, stopped), (string.Join(' ', lost), LostParents.Stop(job, lost)));
+        Assert.Equal((named, stopped), (string.Join(' ', lost), MissingParentRules.PreventRun(job, lost)));
     }
 
     [Fact]
-    public void A_scheduled_job_has_no_missing_upstream_jobs() => Assert.Empty(LostParents.Of(Story.Definition("@daily"), _ => false));
+    public void A_scheduled_job_has_no_missing_upstream_jobs() => Assert.Empty(MissingParentRules.Find(Story.Definition("@daily"), _ => false));
 
     [Fact]
     public void The_deletion_warning_names_every_dependent_job()
     {
         var load = JobId.Of("load");
 
-        Assert.Null(LostParents.WarnOfDeletion(load, []));
-        Assert.Contains("'report' depends on the deleted job 'load'", LostParents.WarnOfDeletion(load, [JobId.Of("report")]));
-        Assert.Contains("'report', 'stock' depend on the deleted job 'load'", LostParents.WarnOfDeletion(load, [JobId.Of("report"), JobId.Of("stock")]));
+        Assert.Null(MissingParentRules.GetDeletionWarning(load, []));
+        Assert.Contains("'report' depends on the deleted job 'load'", MissingParentRules.GetDeletionWarning(load, [JobId.Of("report")]));
+        Assert.Contains("'report', 'stock' depend on the deleted job 'load'", MissingParentRules.GetDeletionWarning(load, [JobId.Of("report"), JobId.Of("stock")]));
     }
 }

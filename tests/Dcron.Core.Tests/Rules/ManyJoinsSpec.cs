@@ -7,22 +7,22 @@ namespace Dcron.Core.Tests.Rules;
 /// <summary>Tests the limit on due times that wait for an upstream result.</summary>
 public sealed class ManyJoinsSpec
 {
-    private static readonly JobDefinition AfterBoth = Story.After(AfterOn.Success, AfterJoin.All, "a", "b");
+    private static readonly JobDefinition AfterBoth = Story.DependentJob(AfterOn.Success, AfterJoin.All, "a", "b");
 
     [Fact]
     public void Evicts_the_oldest_joins_with_a_reason_and_never_runs_them()
     {
-        var story = Story.Of(AfterBoth).At(10_000);
-        for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++) story.Hears("a", i, number: i);
+        var story = Story.Create(AfterBoth).At(10_000);
+        for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++) story.ReceiveUpstreamResult("a", i, number: i);
 
-        Assert.Equal(DependencyInbox.MaxJoins, story.Job.FollowerInbox.Joins.Length);
+        Assert.Equal(DependencyInbox.MaxJoins, story.Job.DependentInbox.Joins.Length);
         Assert.Equal(3, Skips(story).Count());
         Assert.All(Skips(story), skip => Assert.Contains("'b' had not ended", skip.Reason));
 
-        story.Hears("b", 2);
+        story.ReceiveUpstreamResult("b", 2);
         Assert.Empty(story.Planned);
         Assert.Equal(3, Skips(story).Count());
-        story.Hears("b", 4, number: 2);
+        story.ReceiveUpstreamResult("b", 4, number: 2);
         Assert.Single(story.Planned);
     }
 
@@ -30,13 +30,13 @@ public sealed class ManyJoinsSpec
     [Fact]
     public void Records_a_skip_for_every_evicted_join()
     {
-        var story = Story.Of(AfterBoth).At(10_000);
-        foreach (var suffix in (string[])["m1", "m2", "m3"]) story.Hears("a", 1, number: suffix[1] - '0', suffix: suffix);
-        for (var i = 1; i <= DependencyInbox.MaxJoins; i++) story.Hears("a", 10 + i, number: 3 + i);
+        var story = Story.Create(AfterBoth).At(10_000);
+        foreach (var suffix in (string[])["m1", "m2", "m3"]) story.ReceiveUpstreamResult("a", 1, number: suffix[1] - '0', suffix: suffix);
+        for (var i = 1; i <= DependencyInbox.MaxJoins; i++) story.ReceiveUpstreamResult("a", 10 + i, number: 3 + i);
         Assert.Equal(["m1", "m2", "m3"], Skips(story).Select(s => s.Suffix));
 
-        story.Hears("a", 9, number: 1000);
-        Assert.Equal((Story.Noon.AddSeconds(9), DependencyInbox.MaxJoins), (Skips(story).Last().Due, story.Job.FollowerInbox.Joins.Count(j => !j.Settled)));
+        story.ReceiveUpstreamResult("a", 9, number: 1000);
+        Assert.Equal((Story.Noon.AddSeconds(9), DependencyInbox.MaxJoins), (Skips(story).Last().Due, story.Job.DependentInbox.Joins.Count(j => !j.Settled)));
     }
 
     private static IEnumerable<JobEvent.JoinSkipped> Skips(Story story) => story.Events.OfType<JobEvent.JoinSkipped>();

@@ -9,8 +9,8 @@ namespace Dcron.Core.Tests.Rules;
 /// <summary>Marking a due time as succeeded.</summary>
 public sealed class MarksSpec
 {
-    private readonly Chain chain = Chain.OfFour();
-    private int marks;
+    private readonly Chain chain = Chain.CreateFourStepPipeline();
+    private int markCount;
 
     [Theory]
     [InlineData(Outcome.Failed)]
@@ -20,12 +20,12 @@ public sealed class MarksSpec
     [InlineData(Outcome.Skipped)]
     public void Dependent_jobs_continue_and_no_command_starts(Outcome outcome)
     {
-        chain.At(60).Ends("extract", outcome);
+        chain.At(60).FinishAll("extract", outcome);
         var before = chain.Find("extract");
 
-        Assert.Equal(JobChange.Updated, Change(Mark("extract", 60)));
-        chain.Ends("transform");
-        chain.Ends("load");
+        Assert.Equal(JobChange.Updated, AcceptedChange(Mark("extract", 60)));
+        chain.FinishAll("transform");
+        chain.FinishAll("load");
 
         var after = chain.Find("extract");
         Assert.Equal(chain.Id("report", 60), Assert.Single(chain.Find("report").Open).Id);
@@ -40,37 +40,37 @@ public sealed class MarksSpec
     {
         chain.PutAfter("rates", "extract");
         chain.PutAfter("join", "transform", "rates");
-        chain.At(60).Ends("extract");
-        chain.Ends("transform", Outcome.Failed);
-        chain.Ends("rates", Outcome.Failed);
+        chain.At(60).FinishAll("extract");
+        chain.FinishAll("transform", Outcome.Failed);
+        chain.FinishAll("rates", Outcome.Failed);
 
         Mark("rates", 60);
         Assert.Empty(chain.Find("join").Open);
         Mark("transform", 60);
 
-        Assert.Single(chain.FatesOf("join", 60), "runs");
+        Assert.Single(chain.GetDecisions("join", 60), "runs");
     }
 
     [Fact]
     public void A_marked_step_does_not_run_when_its_upstream_job_is_repaired_later()
     {
-        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
 
         Mark("transform", 60);
-        chain.RunAgain(chain.Id("extract", 60));
-        chain.Ends("extract");
+        chain.Rerun(chain.Id("extract", 60));
+        chain.FinishAll("extract");
 
-        Assert.DoesNotContain("runs", chain.FatesOf("transform", 60));
-        Assert.Single(chain.FatesOf("load", 60), "runs");
+        Assert.DoesNotContain("runs", chain.GetDecisions("transform", 60));
+        Assert.Single(chain.GetDecisions("load", 60), "runs");
     }
 
     [Fact]
     public void A_paused_job_stays_paused_and_a_paused_dependent_job_waits()
     {
-        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
         foreach (var job in new[] { "extract", "transform" }) chain.Ask(new JobCommand.Pause(JobId.Of(job), "broken"));
 
-        Assert.Equal(JobChange.Updated, Change(Mark("extract", 60)));
+        Assert.Equal(JobChange.Updated, AcceptedChange(Mark("extract", 60)));
         Assert.Empty(chain.Find("transform").Open);
         chain.Ask(new JobCommand.Resume(JobId.Of("transform")));
 
@@ -85,10 +85,10 @@ public sealed class MarksSpec
         foreach (var job in new[] { "extract", "load" }) chain.Ask(new JobCommand.Put(chain.Find(job).Definition with { Inputs = [day] }));
         var given = RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(day.Variable, "monday") };
         chain.Ask(new JobCommand.Run(JobId.Of("extract"), "m1") { Overrides = given });
-        chain.Ends("extract", Outcome.Failed);
+        chain.FinishAll("extract", Outcome.Failed);
 
         Mark("extract", 0, "m1");
-        chain.Ends("transform");
+        chain.FinishAll("transform");
 
         Assert.Equal("monday", Assert.Single(chain.Find("load").Open).Overrides!.Environment[day.Variable]);
     }
@@ -98,7 +98,7 @@ public sealed class MarksSpec
     {
         var due = chain.Id("extract", -60);
         chain.Ask(new JobCommand.Backfill(due.Job, "b1", 1, due.Due, due.Due, [due.Due], 1));
-        chain.Ends("extract", Outcome.Failed);
+        chain.FinishAll("extract", Outcome.Failed);
 
         chain.Ask(Command("extract", -60) with { BackfillId = "b1" });
 
@@ -108,12 +108,12 @@ public sealed class MarksSpec
     [Fact]
     public void A_repeated_request_changes_nothing()
     {
-        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
         var mark = Command("extract", 60);
         chain.Ask(mark);
         var events = chain.Events.Count;
 
-        Assert.Equal(JobChange.None, Change(chain.Ask(mark)));
+        Assert.Equal(JobChange.None, AcceptedChange(chain.Ask(mark)));
         Assert.Equal(events, chain.Events.Count);
     }
 
@@ -124,11 +124,11 @@ public sealed class MarksSpec
         Assert.Contains("still running or queued", Refusal(Mark("extract", 60)));
         Assert.Contains("not due yet", Refusal(Mark("extract", 120)));
 
-        chain.Ends("extract", Outcome.Failed);
+        chain.FinishAll("extract", Outcome.Failed);
         var outdated = Command("extract", 60);
-        chain.At(61).RunAgain(chain.Id("extract", 60));
+        chain.At(61).Rerun(chain.Id("extract", 60));
         Assert.Contains("still running or queued", Refusal(chain.Ask(outdated)));
-        chain.Ends("extract");
+        chain.FinishAll("extract");
 
         Assert.Contains("has just finished", Refusal(chain.Ask(outdated)));
         Assert.Empty(chain.Events.OfType<JobEvent.MarkedSucceeded>());
@@ -139,7 +139,7 @@ public sealed class MarksSpec
     {
         var job = chain.Find("extract").Definition;
         chain.Ask(new JobCommand.Put(job with { Retry = job.Retry with { Attempts = 2 } }));
-        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
 
         Assert.Contains("still running or queued", Refusal(Mark("extract", 60)));
     }
@@ -149,28 +149,28 @@ public sealed class MarksSpec
     [InlineData(60, false)]
     public void The_alert_resolves_unless_a_later_due_time_has_failed_too(int marked, bool resolves)
     {
-        chain.At(60).Ends("extract", Outcome.Failed);
-        chain.At(120).Ends("extract", Outcome.Failed);
-        var firing = Assert.Single(Judge(null).Watches);
+        chain.At(60).FinishAll("extract", Outcome.Failed);
+        chain.At(120).FinishAll("extract", Outcome.Failed);
+        var firing = Assert.Single(EvaluateAlerts(null).Watches);
 
         chain.At(130);
         Mark("extract", marked);
 
-        Assert.Equal(resolves, Judge(firing).Alerts.Any(alert => alert.Kind == AlertKind.Recovered));
+        Assert.Equal(resolves, EvaluateAlerts(firing).Alerts.Any(alert => alert.Kind == AlertKind.Recovered));
     }
 
-    private AlertEntry Judge(Watch? known)
+    private AlertEntry EvaluateAlerts(Watch? known)
     {
         var job = chain.Find("extract");
-        return JobIncidents.Judge(new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last), known, Story.Noon, chain.Now);
+        return JobIncidents.Evaluate(new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last), known, Story.Noon, chain.Now);
     }
 
     private JobReply Mark(string job, int due, string suffix = "") => chain.Ask(Command(job, due, suffix));
 
     private JobCommand.MarkSucceeded Command(string job, int due, string suffix = "") =>
-        new(chain.Id(job, due, suffix), $"s{++marks}", "loaded manually") { By = "ada", CheckedThrough = chain.Now };
+        new(chain.Id(job, due, suffix), $"s{++markCount}", "loaded manually") { By = "ada", CheckedThrough = chain.Now };
 
-    private static JobChange Change(JobReply reply) => Assert.IsType<JobReply.Accepted>(reply).Change;
+    private static JobChange AcceptedChange(JobReply reply) => Assert.IsType<JobReply.Accepted>(reply).Change;
 
     private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;
 }

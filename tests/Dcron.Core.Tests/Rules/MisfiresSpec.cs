@@ -18,12 +18,12 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.Latest, 1, 0)]
     public void Catches_up_according_to_the_policy_after_a_half_hour_outage(CatchUp policy, int windowMinutes, int launches)
     {
-        var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) });
+        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(policy, TimeSpan.FromMinutes(windowMinutes)) });
         story.At(32 * 60).Plan();
 
         Assert.Equal(launches, story.Planned.Count());
         Assert.All(story.Planned, p => Assert.Equal(Trigger.CatchUp, p.Trigger));
-        AllSettled(story, 0, 32 * 60);
+        AssertEachDueTimeResolvedOnce(story, 0, 32 * 60);
     }
 
     // An attempt that is armed when its machine goes to sleep starts late only if the misfire policy would run it.
@@ -47,33 +47,33 @@ public sealed class MisfiresSpec
     [InlineData(CatchUp.All)]
     public void Runs_due_times_up_to_a_minute_late_under_any_policy(CatchUp policy)
     {
-        var story = Story.Of(Story.Definition("@every 20s") with { Misfire = new MisfirePolicy(policy, TimeSpan.Zero) });
+        var story = Story.Create(Story.Definition("@every 20s") with { Misfire = new MisfirePolicy(policy, TimeSpan.Zero) });
         story.At(120).Plan();
 
         Assert.Equal([60.0, 80, 100, 120], story.Planned.Where(p => p.Trigger == Trigger.Schedule && p.Execution.Due > Story.Noon.AddSeconds(20)).Select(p => Story.Seconds(p.Execution.Due)).Take(4));
-        AllSettled(story, 0, 120);
+        AssertEachDueTimeResolvedOnce(story, 0, 120);
     }
 
     [Fact]
     public void Records_the_reason_for_a_misfire_skip()
     {
-        var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
         story.At(32 * 60).Plan();
 
         var skip = Assert.Single(story.Skips);
-        Assert.Equal($"misfire: {Planning.Unavailable}; the policy is skip", skip.Reason);
+        Assert.Equal($"misfire: {Planning.SchedulerUnavailableCause}; the policy is skip", skip.Reason);
         Assert.Equal(Story.Noon, skip.After);
     }
 
     [Fact]
     public void Caps_catch_up_runs_and_skips_the_rest_with_a_reason()
     {
-        var story = Story.Of(Story.Definition("@every 1s") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(1)) });
+        var story = Story.Create(Story.Definition("@every 1s") with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromDays(1)) });
         story.At(7200).Plan();
 
         Assert.Equal(MisfirePolicy.MaxCatchUp, story.Planned.Count(p => p.Trigger == Trigger.CatchUp));
         Assert.Contains("at most 1000 at once", Assert.Single(story.Skips).Reason, StringComparison.Ordinal);
-        AllSettled(story, 0, 7200);
+        AssertEachDueTimeResolvedOnce(story, 0, 7200);
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class MisfiresSpec
     {
         var job = Story.Definition("* * * * * *");
         var schedule = new CountingSchedule(job.Schedule);
-        var story = Story.Of(job with { Schedule = schedule, Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)) });
+        var story = Story.Create(job with { Schedule = schedule, Misfire = new MisfirePolicy(policy, TimeSpan.FromDays(30)) });
         schedule.Evaluations = 0;
         story.At(14 * 86400).Plan();
 
@@ -96,21 +96,21 @@ public sealed class MisfiresSpec
     [Fact]
     public void Names_the_pause_as_the_reason_for_its_misfires()
     {
-        var story = Story.Of(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        var story = Story.Create(Story.Definition("*/5 * * * *") with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
         story.At(10).Pause();
         story.At(32 * 60).Resume();
 
         Assert.Empty(story.Planned);
         Assert.Contains("the job was paused from 2026-03-02T12:00:10Z", Assert.Single(story.Skips).Reason, StringComparison.Ordinal);
-        AllSettled(story, 0, 32 * 60);
+        AssertEachDueTimeResolvedOnce(story, 0, 32 * 60);
     }
 
     [Fact]
     public void A_new_scheduler_waits_for_nodes_before_skipping_a_catch_up()
     {
-        var job = Story.Of("*/5 * * * *").Job;
+        var job = Story.Create("*/5 * * * *").Job;
         var restarted = Story.Noon.AddMinutes(32);
-        var context = new PlanningContext(restarted.AddSeconds(1), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(10), []) { Since = restarted };
+        var context = new PlanningContext(restarted.AddSeconds(1), TimeSpan.FromSeconds(15), TimeSpan.FromSeconds(10), []) { ActiveSince = restarted };
 
         var waiting = new Decision(job, context);
         Planning.Plan(waiting);
@@ -125,7 +125,7 @@ public sealed class MisfiresSpec
         Assert.Contains(givenUp.Events, e => e is JobEvent.DueTimesSkipped { Through: var through } && through == Story.Noon.AddMinutes(30));
     }
 
-    private static void AllSettled(Story story, double after, double through)
+    private static void AssertEachDueTimeResolvedOnce(Story story, double after, double through)
     {
         var planned = story.Planned.Select(p => p.Execution.Due).ToList();
         var (once, skips) = (planned.ToHashSet(), story.Skips.ToList());

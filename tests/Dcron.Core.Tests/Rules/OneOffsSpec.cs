@@ -34,7 +34,7 @@ public sealed class OneOffsSpec
     [InlineData(60, 30, "", true)]
     public void Warns_about_a_job_saved_late_that_has_not_run_since(int savedAt, int? ranAt, string suffix, bool warns)
     {
-        var job = Stored(AtNoon, savedAt, ranAt, suffix);
+        var job = StoredJob(AtNoon, savedAt, ranAt, suffix);
 
         Assert.Equal(warns, OneOffs.Warnings(job.Definition.Schedule, job, Later).Length == 1);
     }
@@ -42,16 +42,16 @@ public sealed class OneOffsSpec
     [Fact]
     public void Warns_about_an_edit_to_a_past_time()
     {
-        var warning = Assert.Single(OneOffs.Warnings(Story.Definition(AtNoon).Schedule, Stored("@daily", -60, ranAt: 30), Later));
+        var warning = Assert.Single(OneOffs.Warnings(Story.Definition(AtNoon).Schedule, StoredJob("@daily", -60, ranAt: 30), Later));
 
         Assert.StartsWith("schedule: 2026-03-02T12:00:00Z has passed", warning, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_due_time_that_still_waits_for_a_node_is_not_missed() =>
-        Assert.False(OneOffs.IsMissed(Stored(AtNoon, 2, ranAt: null) with { Cursor = Story.Noon.AddSeconds(-60) }));
+        Assert.False(OneOffs.IsMissed(StoredJob(AtNoon, 2, ranAt: null) with { Cursor = Story.Noon.AddSeconds(-60) }));
 
-    private static JobView Stored(string schedule, int savedAt, int? ranAt, string suffix = "")
+    private static JobView StoredJob(string schedule, int savedAt, int? ranAt, string suffix = "")
     {
         var (job, saved) = (Story.Definition(schedule), Story.Noon.AddSeconds(savedAt));
         var view = new JobView(job, 1, saved, saved, null, Later, [], [], []);

@@ -20,7 +20,7 @@ public sealed class OverlapSpec
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
         for (var t = 0; t < 60; t += 5) story.At(t).Plan();
 
-        Assert.Equal([10.0, 20, 30, 40, 50, 60, 70], story.OpenDues);
+        Assert.Equal([10.0, 20, 30, 40, 50, 60, 70], story.OpenDueTimes);
         Assert.Single(story.Job.Open.SelectMany(o => o.Attempts).Select(a => a.On).Distinct());
         Assert.Empty(story.Skips);
     }
@@ -29,7 +29,7 @@ public sealed class OverlapSpec
     public void Chooses_a_node_again_when_no_execution_is_open()
     {
         var story = Story.OnThreeNodes(Story.Definition("@every 60s") with { Overlap = OverlapPolicy.Skip });
-        for (var t = 50; t < 1000; t += 60) story.At(t).Plan().At(t + 15).Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
+        for (var t = 50; t < 1000; t += 60) story.At(t).Plan().At(t + 15).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
 
         Assert.Equal(3, story.Planned.Select(p => p.Attempts[0].Node).Distinct().Count());
     }
@@ -37,8 +37,8 @@ public sealed class OverlapSpec
     [Fact]
     public void The_scheduler_skips_due_times_while_the_jobs_node_is_unavailable()
     {
-        var story = Running(OverlapPolicy.Skip);
-        Assert.Equal([10.0], story.At(19).Plan().OpenDues);
+        var story = RunningOnUnreachableNode(OverlapPolicy.Skip);
+        Assert.Equal([10.0], story.At(19).Plan().OpenDueTimes);
         story.At(20).Plan();
 
         var skip = Assert.Single(story.Skips);
@@ -49,15 +49,15 @@ public sealed class OverlapSpec
     [Fact]
     public void The_scheduler_queues_due_times_while_the_jobs_node_is_unavailable()
     {
-        var story = Running(OverlapPolicy.Queue);
+        var story = RunningOnUnreachableNode(OverlapPolicy.Queue);
         story.At(20).Plan().At(30).Plan();
-        Assert.Equal([10.0, 20, 30], story.OpenDues);
-        Assert.Equal("overlap: waiting for j.20260302T120010Z to finish", Why(story, 20));
+        Assert.Equal([10.0, 20, 30], story.OpenDueTimes);
+        Assert.Equal("overlap: waiting for j.20260302T120010Z to finish", GetWaitReason(story, 20));
 
         // The timeout for finding a node does not elapse while the execution is queued.
         story.At(39).Plan();
         Assert.Equal(AttemptPhase.Unplaced, Phase(story, 20));
-        story.Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
+        story.Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Succeeded);
 
         var placed = story.Job.Open.SelectMany(o => o.Attempts).ToList();
         Assert.All(placed, a => Assert.Equal(AttemptPhase.Armed, a.Phase));
@@ -67,21 +67,21 @@ public sealed class OverlapSpec
     [Fact]
     public void Kills_the_running_execution_before_replacing_it_on_another_node()
     {
-        var story = Running(OverlapPolicy.Replace);
+        var story = RunningOnUnreachableNode(OverlapPolicy.Replace);
         var first = story.Job.Open[0];
         story.At(20).Plan();
 
         Assert.Equal((first.Id, $"replaced by {ExecutionId.Scheduled(first.Id.Job, Story.Noon.AddSeconds(20))}"), Assert.Single(Kills(story)));
         story.At(30).Plan();
-        Assert.Equal([10.0, 30], story.OpenDues);
-        story.Finishes(first.Attempts[0].Id, Outcome.Cancelled);
+        Assert.Equal([10.0, 30], story.OpenDueTimes);
+        story.Finish(first.Attempts[0].Id, Outcome.Cancelled);
         Assert.Equal(AttemptPhase.Armed, Phase(story, 30));
     }
 
     [Fact]
     public void Queues_at_most_a_hundred_executions()
     {
-        var story = Story.Of(Story.Definition("@every 1s") with { Overlap = OverlapPolicy.Queue });
+        var story = Story.Create(Story.Definition("@every 1s") with { Overlap = OverlapPolicy.Queue });
         for (var t = 0; t <= 130; t++) story.At(t).Plan();
 
         Assert.Equal(OverlapRules.MaxQueued, story.Job.Open.Length);
@@ -96,10 +96,10 @@ public sealed class OverlapSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = nodes } });
         story.At(10).Plan().At(20).Plan();
-        Assert.Equal([10.0, 20], story.OpenDues);
+        Assert.Equal([10.0, 20], story.OpenDueTimes);
         Assert.Equal(AttemptPhase.Unplaced, Phase(story, 20));
 
-        foreach (var attempt in story.Job.Open[0].Attempts) story.Finishes(attempt.Id, Outcome.Succeeded);
+        foreach (var attempt in story.Job.Open[0].Attempts) story.Finish(attempt.Id, Outcome.Succeeded);
         Assert.Equal(nodes ?? 3, story.Job.Open[0].Attempts.Count(a => a.Phase == AttemptPhase.Armed));
     }
 
@@ -109,10 +109,10 @@ public sealed class OverlapSpec
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, OnLost = OnLost.Rerun });
         story.At(10).Plan();
         var first = story.Job.Open[0].Attempts[0].Id;
-        story.Starts(first);
-        story.At(15).Plan().Leaves(first.Node);
+        story.MarkStarted(first);
+        story.At(15).Plan().RemoveNode(first.Node);
 
-        var open = story.Job.Open.SelectMany(o => o.Attempts).Where(a => !a.IsOver).ToList();
+        var open = story.Job.Open.SelectMany(o => o.Attempts).Where(a => !a.IsFinished).ToList();
         Assert.Equal([(10.0, 2), (20.0, 1), (30.0, 1)], open.Select(a => (Story.Seconds(a.Id.Execution.Due), a.Id.Number)));
         Assert.Single(open.Select(a => a.On).Distinct());
         Assert.DoesNotContain(open, a => a.Id.Node == first.Node);
@@ -124,11 +124,11 @@ public sealed class OverlapSpec
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue });
         story.At(10).Plan();
         var first = story.Job.Open[0].Attempts[0].Id;
-        story.Starts(first);
+        story.MarkStarted(first);
         story.At(12).Put(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Timeout = TimeSpan.FromMinutes(1) });
-        story.DisarmsAll();
+        story.DisarmAll();
 
-        Assert.Equal([10.0, 20], story.OpenDues);
+        Assert.Equal([10.0, 20], story.OpenDueTimes);
         Assert.Single(story.Job.Open.SelectMany(o => o.Attempts).Select(a => a.On).Distinct());
     }
 
@@ -142,7 +142,7 @@ public sealed class OverlapSpec
         });
         story.At(10).Plan();
         var first = story.Job.Open[0].Attempts[0].Id;
-        story.At(11).Finishes(first, Outcome.Failed);
+        story.At(11).Finish(first, Outcome.Failed);
 
         Assert.NotEqual(first.Node, story.Job.Open[0].Attempts[1].Id.Node);
         story.At(20).Plan();
@@ -159,7 +159,7 @@ public sealed class OverlapSpec
             for (var t = 0; t < 200; t++)
             {
                 foreach (var attempt in failing.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed && a.StartAt <= failing.Now).ToList())
-                    failing.Finishes(attempt.Id, Outcome.Failed);
+                    failing.Finish(attempt.Id, Outcome.Failed);
                 failing.At(t).Plan();
                 plain.At(t).Plan();
             }
@@ -170,21 +170,21 @@ public sealed class OverlapSpec
     }
 
     // The execution due at 10 s runs on an unreachable node, and two other nodes are available.
-    private static Story Running(OverlapPolicy overlap)
+    private static Story RunningOnUnreachableNode(OverlapPolicy overlap)
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
-        foreach (var ahead in story.Job.Open[1..]) story.Finishes(ahead.Attempts[0].Id, Outcome.Skipped);
-        story.Starts(story.Job.Open[0].Attempts[0].Id);
+        foreach (var ahead in story.Job.Open[1..]) story.Finish(ahead.Attempts[0].Id, Outcome.Skipped);
+        story.MarkStarted(story.Job.Open[0].Attempts[0].Id);
         story.Nodes.RemoveAll(n => n.Incarnation == story.Job.Open[0].Attempts[0].On);
         return story.At(12).Plan();
     }
 
     private static AttemptPhase Phase(Story story, double due) => story.Job.Open.Single(o => Story.Seconds(o.Due) == due).Attempts.Single().Phase;
 
-    private static string? Why(Story story, double due)
+    private static string? GetWaitReason(Story story, double due)
     {
         var open = story.Job.Open.Single(o => Story.Seconds(o.Due) == due);
-        return OverlapRules.WhyItWaits(story.Job, open, open.Attempts[0], story.Now);
+        return OverlapRules.WhyWaiting(story.Job, open, open.Attempts[0], story.Now);
     }
 
     private static IEnumerable<(ExecutionId, string)> Kills(Story story) => story.Events.OfType<JobEvent.ExecutionKilled>().Select(e => (e.Execution, e.Reason));

@@ -9,17 +9,17 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class PausesSpec
 {
-    private static readonly JobId J = JobId.Of("j");
+    private static readonly JobId JobName = JobId.Of("j");
     private static readonly JobDefinition EveryTen = Story.Definition("@every 10s");
     private static readonly JobDefinition Labelled = EveryTen with { Labels = EveryTen.Labels.Add("pool", "db") };
-    private static readonly PauseRule All = Rule(null, "moving house");
-    private static readonly PauseRule Pool = Rule(new JobLabel("pool", "db"), "the database is away");
+    private static readonly PauseRule PauseAllRule = Rule(null, "moving house");
+    private static readonly PauseRule PausePoolRule = Rule(new JobLabel("pool", "db"), "the database is away");
 
     [Fact]
     public void Records_the_author_reason_and_end_time_of_a_pause()
     {
-        var story = Story.Of(EveryTen);
-        story.At(5).Ask(new JobCommand.Pause(J, "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) });
+        var story = Story.Create(EveryTen);
+        story.At(5).Send(new JobCommand.Pause(JobName, "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) });
 
         Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "disk") { By = "ada", Until = Story.Noon.AddSeconds(60) }, story.Job.Pause);
     }
@@ -29,53 +29,53 @@ public sealed class PausesSpec
     [InlineData(false)]
     public void A_resume_can_skip_missed_runs_without_changing_the_policy(bool isDisarmed)
     {
-        var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
+        var story = Story.Create(EveryTen with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
         story.At(5).Pause();
-        if (isDisarmed) story.DisarmsAll();
+        if (isDisarmed) story.DisarmAll();
 
-        story.At(125).Ask(new JobCommand.Resume(J) { SkipsMissed = true });
-        story.DisarmsAll();
+        story.At(125).Send(new JobCommand.Resume(JobName) { SkipsMissed = true });
+        story.DisarmAll();
 
-        Assert.Equal([130.0, 140], story.Plan().OpenDues);
+        Assert.Equal([130.0, 140], story.Plan().OpenDueTimes);
         Assert.Equal((CatchUp.All, 1), (story.Job.Definition.Misfire.Policy, story.Job.Revision));
     }
 
     [Fact]
     public void A_timed_pause_expires_and_applies_the_misfire_policy()
     {
-        var story = Story.Of(EveryTen with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) });
-        story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(35) });
-        story.DisarmsAll();
+        var story = Story.Create(EveryTen with { Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) });
+        story.At(5).Send(new JobCommand.Pause(JobName, "") { Until = Story.Noon.AddSeconds(35) });
+        story.DisarmAll();
         Assert.Equal(Story.Noon.AddSeconds(35), story.WakeAt);
 
         Assert.NotNull(story.At(34.9).Plan().Job.Pause);
         Assert.Null(story.At(35).Plan().Job.Pause);
 
-        Assert.Equal([40.0, 50], story.OpenDues);
+        Assert.Equal([40.0, 50], story.OpenDueTimes);
         Assert.Equal(3, story.Skips.Sum(s => DueTimes.Between(EveryTen, s.After, s.Through).Count()));
     }
 
     [Fact]
     public void An_expired_pause_waits_until_its_revocations_are_confirmed()
     {
-        var story = Story.Of(EveryTen);
-        story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(6) });
+        var story = Story.Create(EveryTen);
+        story.At(5).Send(new JobCommand.Pause(JobName, "") { Until = Story.Noon.AddSeconds(6) });
         story.At(7).Plan();
         Assert.NotNull(story.Job.Pause);
 
-        story.DisarmsAll();
+        story.DisarmAll();
 
         Assert.Null(story.Job.Pause);
-        Assert.Equal([10.0, 20], story.OpenDues);
+        Assert.Equal([10.0, 20], story.OpenDueTimes);
     }
 
     [Fact]
     public void A_second_pause_updates_the_reason_and_keeps_the_start_time()
     {
-        var story = Story.Of(EveryTen);
-        story.At(5).Ask(new JobCommand.Pause(J, "disk"));
-        Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(story.At(6).Ask(new JobCommand.Pause(J, "disk"))).Change);
-        Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(story.At(7).Ask(new JobCommand.Pause(J, "two disks"))).Change);
+        var story = Story.Create(EveryTen);
+        story.At(5).Send(new JobCommand.Pause(JobName, "disk"));
+        Assert.Equal(JobChange.None, Assert.IsType<JobReply.Accepted>(story.At(6).Send(new JobCommand.Pause(JobName, "disk"))).Change);
+        Assert.Equal(JobChange.Updated, Assert.IsType<JobReply.Accepted>(story.At(7).Send(new JobCommand.Pause(JobName, "two disks"))).Change);
 
         Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "two disks"), story.Job.Pause);
     }
@@ -83,24 +83,24 @@ public sealed class PausesSpec
     [Fact]
     public void A_rule_revokes_armed_attempts_and_its_removal_resumes_the_job()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Follow(Of(Pool));
-        Assert.True(story.Job.Revoking);
-        story.DisarmsAll();
+        var story = Story.Create(Labelled);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule));
+        Assert.True(story.Job.IsRevoking);
+        story.DisarmAll();
         Assert.Empty(story.Job.Open);
-        Assert.Equal((Pool.Reason, Pool.Id), (story.Job.Pause!.Reason, story.Job.Pause.Rule));
+        Assert.Equal((PausePoolRule.Reason, PausePoolRule.Id), (story.Job.Pause!.Reason, story.Job.Pause.Rule));
 
-        story.At(12).Follow(PauseRules.None);
+        story.At(12).SetPauseRules(PauseRules.None);
 
         Assert.Null(story.Job.Pause);
-        Assert.Equal([10.0, 20], story.OpenDues);
+        Assert.Equal([10.0, 20], story.OpenDueTimes);
     }
 
     [Fact]
     public void A_rule_leaves_other_jobs_alone()
     {
-        var story = Story.Of(EveryTen);
-        story.At(5).Follow(Of(Pool));
+        var story = Story.Create(EveryTen);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule));
 
         Assert.Null(story.Job.Pause);
         Assert.DoesNotContain(story.Events, e => e is JobEvent.Paused);
@@ -109,10 +109,10 @@ public sealed class PausesSpec
     [Fact]
     public void A_job_paused_by_a_rule_cannot_be_resumed_individually()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Follow(Of(Pool));
+        var story = Story.Create(Labelled);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule));
 
-        var refused = Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Resume(J)));
+        var refused = Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Resume(JobName)));
 
         Assert.Contains("all jobs with label pool=db", refused.Reason, StringComparison.Ordinal);
         Assert.NotNull(story.Job.Pause);
@@ -121,10 +121,10 @@ public sealed class PausesSpec
     [Fact]
     public void An_individually_paused_job_stays_paused_when_the_rule_is_removed()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Ask(new JobCommand.Pause(J, "disk"));
-        story.At(6).Follow(Of(Pool));
-        story.At(7).Follow(PauseRules.None);
+        var story = Story.Create(Labelled);
+        story.At(5).Send(new JobCommand.Pause(JobName, "disk"));
+        story.At(6).SetPauseRules(CreateRules(PausePoolRule));
+        story.At(7).SetPauseRules(PauseRules.None);
 
         Assert.Equal("disk", story.Job.Pause?.Reason);
     }
@@ -132,10 +132,10 @@ public sealed class PausesSpec
     [Fact]
     public void A_job_can_be_paused_individually_while_a_rule_applies()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Follow(Of(Pool));
-        story.At(6).Ask(new JobCommand.Pause(J, "disk"));
-        story.At(7).Follow(PauseRules.None);
+        var story = Story.Create(Labelled);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule));
+        story.At(6).Send(new JobCommand.Pause(JobName, "disk"));
+        story.At(7).SetPauseRules(PauseRules.None);
 
         Assert.Equal(new Pause(Story.Noon.AddSeconds(5), "disk"), story.Job.Pause);
     }
@@ -143,25 +143,25 @@ public sealed class PausesSpec
     [Fact]
     public void A_rule_keeps_the_job_paused_after_its_own_pause_expires()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Ask(new JobCommand.Pause(J, "") { Until = Story.Noon.AddSeconds(20) });
-        story.At(6).Follow(Of(Pool));
-        story.DisarmsAll();
+        var story = Story.Create(Labelled);
+        story.At(5).Send(new JobCommand.Pause(JobName, "") { Until = Story.Noon.AddSeconds(20) });
+        story.At(6).SetPauseRules(CreateRules(PausePoolRule));
+        story.DisarmAll();
         story.At(20).Plan();
 
-        Assert.Equal(Pool.Id, story.Job.Pause?.Rule);
+        Assert.Equal(PausePoolRule.Id, story.Job.Pause?.Rule);
         Assert.Null(story.WakeAt);
     }
 
     [Fact]
     public void A_job_stays_paused_while_another_rule_applies()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Follow(Of(Pool, All));
-        Assert.Equal(All.Id, story.Job.Pause?.Rule);
-        story.At(6).Follow(Of(Pool));
+        var story = Story.Create(Labelled);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule, PauseAllRule));
+        Assert.Equal(PauseAllRule.Id, story.Job.Pause?.Rule);
+        story.At(6).SetPauseRules(CreateRules(PausePoolRule));
 
-        Assert.Equal(Pool.Id, story.Job.Pause?.Rule);
+        Assert.Equal(PausePoolRule.Id, story.Job.Pause?.Rule);
         Assert.Empty(story.Events.OfType<JobEvent.Resumed>());
     }
 
@@ -169,9 +169,9 @@ public sealed class PausesSpec
     public void A_rule_applies_to_new_jobs_and_follows_label_changes()
     {
         var story = new Story();
-        story.Follow(Of(Pool));
+        story.SetPauseRules(CreateRules(PausePoolRule));
         story.Put(Labelled);
-        Assert.Equal(Pool.Id, story.Job.Pause?.Rule);
+        Assert.Equal(PausePoolRule.Id, story.Job.Pause?.Rule);
         Assert.Empty(story.Job.Open);
 
         story.At(1).Put(EveryTen);
@@ -179,19 +179,19 @@ public sealed class PausesSpec
         Assert.NotEmpty(story.Job.Open);
 
         story.At(2).Put(Labelled);
-        Assert.Equal(Pool.Id, story.Job.Pause?.Rule);
-        Assert.True(story.Job.Revoking);
+        Assert.Equal(PausePoolRule.Id, story.Job.Pause?.Rule);
+        Assert.True(story.Job.IsRevoking);
     }
 
     [Fact]
     public void An_edit_does_not_resume_a_job_paused_by_a_rule()
     {
-        var story = Story.Of(Labelled);
-        story.At(5).Follow(Of(Pool));
-        story.DisarmsAll();
+        var story = Story.Create(Labelled);
+        story.At(5).SetPauseRules(CreateRules(PausePoolRule));
+        story.DisarmAll();
         story.At(6).Put(Labelled with { Schedule = Story.Definition("@every 3s").Schedule });
 
-        Assert.Equal(Pool.Id, story.Job.Pause?.Rule);
+        Assert.Equal(PausePoolRule.Id, story.Job.Pause?.Rule);
         Assert.Empty(story.Job.Open);
     }
 
@@ -199,7 +199,7 @@ public sealed class PausesSpec
     public void A_reboot_job_paused_by_a_rule_does_not_run()
     {
         var story = new Story();
-        story.Follow(Of(All));
+        story.SetPauseRules(CreateRules(PauseAllRule));
         story.Put(Story.Definition("@reboot"));
 
         Assert.Empty(JobDecisions.ClusterStarted(story.Job, story.PlanningContext, TimeSpan.Zero).Events);
@@ -208,10 +208,10 @@ public sealed class PausesSpec
     [Fact]
     public void A_rules_ID_depends_only_on_its_label()
     {
-        Assert.Equal("all", All.Id);
-        Assert.Equal(Pool.Id, Rule(new JobLabel("pool", "db"), "other").Id);
-        Assert.NotEqual(Pool.Id, Rule(new JobLabel("poo", "ldb"), "").Id);
-        Assert.Equal([Pool], Of(Pool, Pool).Rules);
+        Assert.Equal("all", PauseAllRule.Id);
+        Assert.Equal(PausePoolRule.Id, Rule(new JobLabel("pool", "db"), "other").Id);
+        Assert.NotEqual(PausePoolRule.Id, Rule(new JobLabel("poo", "ldb"), "").Id);
+        Assert.Equal([PausePoolRule], CreateRules(PausePoolRule, PausePoolRule).Rules);
     }
 
     [Theory]
@@ -232,7 +232,7 @@ public sealed class PausesSpec
     {
         Gen.Select(Gen.Int[0, 6], Gen.Int[1, 8]).Array[1, 30].Seeded().Sample(steps =>
         {
-            var story = Story.Of(Labelled);
+            var story = Story.Create(Labelled);
             DateTimeOffset? until = null;
             var own = false;
             var seconds = 0;
@@ -243,24 +243,24 @@ public sealed class PausesSpec
                 if (own && until <= story.Now) own = false;
                 switch (what)
                 {
-                    case 0: story.Follow(Of(Pool)); break;
-                    case 1: story.Follow(Of(All, Pool)); break;
-                    case 2: story.Follow(PauseRules.None); break;
-                    case 3: (own, until) = (true, null); story.Ask(new JobCommand.Pause(J, "x")); break;
-                    case 4: (own, until) = (true, story.Now.AddSeconds(5)); story.Ask(new JobCommand.Pause(J, "y") { Until = until }); break;
-                    case 5: if (story.Ask(new JobCommand.Resume(J)) is JobReply.Accepted) own = false; break;
+                    case 0: story.SetPauseRules(CreateRules(PausePoolRule)); break;
+                    case 1: story.SetPauseRules(CreateRules(PauseAllRule, PausePoolRule)); break;
+                    case 2: story.SetPauseRules(PauseRules.None); break;
+                    case 3: (own, until) = (true, null); story.Send(new JobCommand.Pause(JobName, "x")); break;
+                    case 4: (own, until) = (true, story.Now.AddSeconds(5)); story.Send(new JobCommand.Pause(JobName, "y") { Until = until }); break;
+                    case 5: if (story.Send(new JobCommand.Resume(JobName)) is JobReply.Accepted) own = false; break;
                     default: story.Put(Labelled with { Description = $"{seconds}" }); break;
                 }
 
-                story.DisarmsAll();
+                story.DisarmAll();
                 story.Plan();
                 Assert.Equal(own || !story.Rules.Rules.IsEmpty, story.Job.Pause is not null);
-                if (story.Job.Pause is { At: var at }) Assert.DoesNotContain(story.Job.Open, o => o.Due > at && !o.Attempts.All(a => a.IsOver));
+                if (story.Job.Pause is { At: var at }) Assert.DoesNotContain(story.Job.Open, o => o.Due > at && !o.Attempts.All(a => a.IsFinished));
             }
         });
     }
 
-    private static PauseRules Of(params PauseRule[] rules) => rules.Aggregate(PauseRules.None, (all, rule) => all.With(rule));
+    private static PauseRules CreateRules(params PauseRule[] rules) => rules.Aggregate(PauseRules.None, (all, rule) => all.With(rule));
 
     private static PauseRule Rule(JobLabel? label, string reason) => new(label, reason, "ada", Story.Noon, null);
 }

@@ -19,19 +19,19 @@ public sealed class PinnedJobsSpec
         JobView[] jobs = [Job("anywhere"), Job("ssd", "disk=ssd"), Job("eu", "dc=eu"), Job("nowhere", "gpu=a100")];
         var (own, other, drained) = (Node("n1", "disk=ssd", "dc=eu"), Node("n2", "dc=eu"), Node("n3", "disk=ssd") with { Drain = new Drain("n3", "", "", Noon) });
 
-        Assert.Equal(["ssd"], Tied(own, other, drained));
-        Assert.Equal(["anywhere", "eu", "ssd"], Tied(own, drained, other with { Status = "unreachable" }));
-        Assert.Equal(["anywhere", "eu", "ssd"], Tied(own, other with { Roles = ["scheduler"] }));
-        Assert.Empty(Tied(other, own));
+        Assert.Equal(["ssd"], PinnedToFirstNode(own, other, drained));
+        Assert.Equal(["anywhere", "eu", "ssd"], PinnedToFirstNode(own, drained, other with { Status = "unreachable" }));
+        Assert.Equal(["anywhere", "eu", "ssd"], PinnedToFirstNode(own, other with { Roles = ["scheduler"] }));
+        Assert.Empty(PinnedToFirstNode(other, own));
 
-        IEnumerable<string> Tied(params NodeView[] nodes) => PinnedJobs.To(nodes[0], nodes, jobs).Select(j => j.Value);
+        IEnumerable<string> PinnedToFirstNode(params NodeView[] nodes) => PinnedJobs.FindPinnedTo(nodes[0], nodes, jobs).Select(j => j.Value);
     }
 
     [Fact]
     public void Warns_that_pinned_jobs_will_not_run_during_a_drain()
     {
-        Assert.Null(PinnedJobs.Warn("n1", []));
-        Assert.Equal("No other node can run ssd: it will not run until n1 is undrained.", PinnedJobs.Warn("n1", ["ssd"]));
+        Assert.Null(PinnedJobs.GetDrainWarning("n1", []));
+        Assert.Equal("No other node can run ssd: it will not run until n1 is undrained.", PinnedJobs.GetDrainWarning("n1", ["ssd"]));
     }
 
     private static NodeView Node(string name, params string[] tags) =>

@@ -10,25 +10,25 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class PlacementSpec
 {
-    private static readonly NodeInfo[] Three = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)];
+    private static readonly NodeInfo[] ThreeNodes = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)];
 
     [Theory, InlineData(PlacementPolicy.Random), InlineData(PlacementPolicy.RoundRobin), InlineData(PlacementPolicy.LeastRunning)]
     public void Connector_work_goes_only_to_nodes_with_the_connectors(PlacementPolicy place)
     {
-        var able = Three[1] with { Tags = Three[1].Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
-        var story = new Story { Nodes = [Three[0], able, Three[2]], ArmAhead = TimeSpan.Zero };
+        var able = ThreeNodes[1] with { Tags = ThreeNodes[1].Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
+        var story = new Story { Nodes = [ThreeNodes[0], able, ThreeNodes[2]], ArmAhead = TimeSpan.Zero };
         var job = Job("@every 10s", place) with { Work = new ConnectorWork { Connector = ConnectorKind.Nats } };
         story.Put(job);
         for (var t = 10; t <= 70; t += 10) story.At(t).Plan();
 
         Assert.Equal(Enumerable.Repeat("b", 7), story.Planned.Select(p => p.Attempts.Single().Node));
-        Assert.Equal($"no eligible node: none of 3 executors has dcron-connectors=on; {ConnectorTag.Remedy}", Targeting.WhyNone(job.Demand, Three));
+        Assert.Equal($"no eligible node: none of 3 executors has dcron-connectors=on; {ConnectorTag.Remedy}", Targeting.WhyNoEligibleNode(job.EffectiveTarget, ThreeNodes));
     }
 
     [Fact]
     public void Round_robin_takes_the_nodes_in_turn()
     {
-        var story = new Story { Nodes = [.. Three], ArmAhead = TimeSpan.Zero };
+        var story = new Story { Nodes = [.. ThreeNodes], ArmAhead = TimeSpan.Zero };
         story.Put(Job("@every 10s", PlacementPolicy.RoundRobin));
         for (var t = 10; t <= 70; t += 10) story.At(t).Plan();
 
@@ -38,11 +38,11 @@ public sealed class PlacementSpec
     [Fact]
     public void Round_robin_selects_several_nodes_and_survives_membership_changes()
     {
-        var story = new Story { Nodes = [.. Three], ArmAhead = TimeSpan.Zero };
+        var story = new Story { Nodes = [.. ThreeNodes], ArmAhead = TimeSpan.Zero };
         story.Put(Job("@every 10s", PlacementPolicy.RoundRobin, nodes: 2));
         story.At(10).Plan();
         story.At(20).Plan();
-        story.Leaves("b");
+        story.RemoveNode("b");
         story.At(30).Plan();
         story.Nodes.Insert(1, Story.Node("b", 4));
         story.At(40).Plan();
@@ -55,7 +55,7 @@ public sealed class PlacementSpec
     {
         Gen.Int[1, 40].Array[9, 60].Seeded().Sample(waits =>
         {
-            var story = new Story { Nodes = [.. Three], ArmAhead = TimeSpan.Zero };
+            var story = new Story { Nodes = [.. ThreeNodes], ArmAhead = TimeSpan.Zero };
             story.Put(Job("@every 1s", PlacementPolicy.RoundRobin));
             var seconds = 0;
             foreach (var wait in waits) story.At(seconds += wait).Plan();
@@ -70,13 +70,13 @@ public sealed class PlacementSpec
     {
         NodeInfo[] nodes = [Story.Node("large", 1) with { Busy = 50, Capacity = 200 }, Story.Node("small", 2) with { Busy = 10, Capacity = 20 }];
 
-        for (var t = 0; t < 50; t++) Assert.Equal("large", Chosen(PlacementPolicy.LeastRunning, nodes, t));
+        for (var t = 0; t < 50; t++) Assert.Equal("large", ChooseNode(PlacementPolicy.LeastRunning, nodes, t));
     }
 
     [Fact]
     public void Least_running_spreads_a_jobs_concurrent_executions()
     {
-        var story = new Story { Nodes = [.. Three] };
+        var story = new Story { Nodes = [.. ThreeNodes] };
         story.Put(Job("@every 1s", PlacementPolicy.LeastRunning) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) });
         story.At(600).Plan();
 
@@ -91,7 +91,7 @@ public sealed class PlacementSpec
     {
         NodeInfo[] nodes = [.. Enumerable.Range(0, 10).Select(i => Story.Node($"n{i}", i) with { Busy = i == 4 ? 0 : 100, Capacity = 200 })];
 
-        var counts = Enumerable.Range(0, 5000).Select(t => Chosen(PlacementPolicy.LeastRunning, nodes, t)).CountBy(n => n).ToDictionary(c => c.Key, c => c.Value);
+        var counts = Enumerable.Range(0, 5000).Select(t => ChooseNode(PlacementPolicy.LeastRunning, nodes, t)).CountBy(n => n).ToDictionary(c => c.Key, c => c.Value);
 
         Assert.InRange(counts["n4"], 800, 1200);
         Assert.Equal(10, counts.Count);
@@ -102,7 +102,7 @@ public sealed class PlacementSpec
     {
         NodeInfo[] nodes = [.. Enumerable.Range(0, 6).Select(i => Story.Node($"n{i}", i) with { Busy = i, Capacity = 200 })];
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
-        var job = Story.Of(Job("@manually", PlacementPolicy.LeastRunning, nodes: 3)).Job;
+        var job = Story.Create(Job("@manually", PlacementPolicy.LeastRunning, nodes: 3)).Job;
 
         Assert.Equal(["n0", "n1", "n2"], Placement.Choose(job, context, ExecutionId.Scheduled(job.Name, Story.Noon)).Select(n => n.Name));
     }
@@ -115,7 +115,7 @@ public sealed class PlacementSpec
     {
         NodeInfo[] nodes = [Story.Node("a", 1, ("dc", "us")), Story.Node("b", 2, ("dc", "eu")), Story.Node("c", 3, ("dc", "eu"))];
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
-        var job = Story.Of(Job("@manually", place) with { Target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Place = place } }).Job;
+        var job = Story.Create(Job("@manually", place) with { Target = new Target(ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), 1) { Place = place } }).Job;
         var id = ExecutionId.Scheduled(job.Name, Story.Noon);
 
         Assert.NotEqual("a", Placement.Choose(job, context, id).Single().Name);
@@ -123,9 +123,9 @@ public sealed class PlacementSpec
         Assert.Null(Placement.ChooseOther(job, context, id, ["b", "c"]));
     }
 
-    private static string Chosen(PlacementPolicy place, NodeInfo[] nodes, int seconds)
+    private static string ChooseNode(PlacementPolicy place, NodeInfo[] nodes, int seconds)
     {
-        var job = Story.Of(Job("@manually", place)).Job;
+        var job = Story.Create(Job("@manually", place)).Job;
         var context = new PlanningContext(Story.Noon, TimeSpan.Zero, TimeSpan.Zero, nodes);
         return Placement.Choose(job, context, ExecutionId.Scheduled(job.Name, Story.Noon.AddSeconds(seconds))).Single().Name;
     }

@@ -9,9 +9,9 @@ public sealed class PlanningSpec
     [Fact]
     public void Plans_a_due_time_one_arm_ahead_interval_early()
     {
-        var story = Story.Of("@every 60s");
+        var story = Story.Create("@every 60s");
         Assert.Empty(story.Planned);
-        Assert.Equal(Story.Noon.AddSeconds(45), Planning.WakeAt(story.Job, story.Job.NextDue, new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)));
+        Assert.Equal(Story.Noon.AddSeconds(45), Planning.GetWakeTime(story.Job, story.Job.NextDue, new PlanningContext(story.Now, story.ArmAhead, TimeSpan.Zero, story.Nodes)));
 
         Assert.Empty(story.At(44.9).Plan().Planned);
         var planned = Assert.Single(story.At(45).Plan().Planned);
@@ -24,7 +24,7 @@ public sealed class PlanningSpec
     [Fact]
     public void Plans_each_due_time_once()
     {
-        var story = Story.Of("@every 1s");
+        var story = Story.Create("@every 1s");
         for (var t = 0.0; t < 30; t += 0.4) story.At(t).Plan();
 
         Assert.Equal(Enumerable.Range(1, 44).Select(i => (double)i), story.Planned.Select(p => Story.Seconds(p.Execution.Due)));
@@ -33,11 +33,11 @@ public sealed class PlanningSpec
     [Fact]
     public void Open_executions_stay_within_the_arm_ahead_interval()
     {
-        var story = Story.Of("@every 1s");
+        var story = Story.Create("@every 1s");
         for (var t = 1; t < 60; t++)
         {
             story.At(t).Plan();
-            story.Finishes(story.First(t), Outcome.Succeeded);
+            story.Finish(story.FirstAttempt(t), Outcome.Succeeded);
             Assert.Equal(15, story.Job.Open.Length);
         }
     }
@@ -55,7 +55,7 @@ public sealed class PlanningSpec
     [Fact]
     public void Skips_with_a_reason_after_the_grace_period_without_a_node()
     {
-        var story = Story.Of("@every 60s");
+        var story = Story.Create("@every 60s");
         story.Nodes.Clear();
 
         Assert.Empty(story.At(69.9).Plan().Skips);
@@ -69,12 +69,12 @@ public sealed class PlanningSpec
     [Fact]
     public void Runs_late_when_a_node_joins_within_the_grace_period()
     {
-        var story = Story.Of("@every 60s");
+        var story = Story.Create("@every 60s");
         story.Nodes.Clear();
         story.At(65).Plan();
         story.Nodes.Add(Story.Node("a", 1));
 
-        Assert.Equal([60.0], story.Plan().OpenDues);
+        Assert.Equal([60.0], story.Plan().OpenDueTimes);
         Assert.Empty(story.Skips);
     }
 
@@ -100,6 +100,6 @@ public sealed class PlanningSpec
         var story = new Story { Now = Story.Noon.AddSeconds(10.5) };
         story.Put(Story.Definition("@every 10s"));
 
-        Assert.Equal([20.0], story.OpenDues);
+        Assert.Equal([20.0], story.OpenDueTimes);
     }
 }

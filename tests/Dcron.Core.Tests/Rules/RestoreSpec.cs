@@ -9,13 +9,13 @@ public sealed class RestoreSpec
     [Fact]
     public void Restores_a_job_with_its_pause_and_revisions_without_catching_up()
     {
-        var story = Story.Of("* * * * *");
+        var story = Story.Create("* * * * *");
         story.Put(Story.Definition("*/2 * * * *"));
-        story.Ask(new JobCommand.Pause(JobId.Of("j"), "it deletes too much") { By = "ada" });
-        var deleted = DeletedJob.Of(story.Job, story.Now);
+        story.Send(new JobCommand.Pause(JobId.Of("j"), "it deletes too much") { By = "ada" });
+        var deleted = DeletedJob.FromState(story.Job, story.Now);
         story.Delete();
 
-        var reply = story.At(600).Ask(new JobCommand.Put(Story.Definition("*/2 * * * *")) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted });
+        var reply = story.At(600).Send(new JobCommand.Put(Story.Definition("*/2 * * * *")) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted });
 
         Assert.Equal((JobChange.Created, 3L), (((JobReply.Accepted)reply).Change, ((JobReply.Accepted)reply).Revision));
         Assert.Equal(("it deletes too much", "ada"), (story.Job.Pause!.Reason, story.Job.Pause.By));
@@ -32,20 +32,20 @@ public sealed class RestoreSpec
         var story = new Story();
         var pause = new Pause(default, "imported as paused");
 
-        story.Ask(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = pause });
+        story.Send(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = pause });
         Assert.Empty(story.Planned);
         Assert.Equal("imported as paused", story.Job.Pause?.Reason);
 
-        story.Ask(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = new Pause(default, "again") });
+        story.Send(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = new Pause(default, "again") });
         Assert.Equal("imported as paused", story.Job.Pause?.Reason);
     }
 
     [Fact]
     public void Saving_an_existing_job_as_paused_reports_an_update()
     {
-        var story = Story.Of("@hourly");
+        var story = Story.Create("@hourly");
 
-        var reply = story.Ask(new JobCommand.Put(Story.Definition("@hourly")) { Paused = new Pause(default, "imported as paused") });
+        var reply = story.Send(new JobCommand.Put(Story.Definition("@hourly")) { Paused = new Pause(default, "imported as paused") });
 
         Assert.Equal((JobChange.Updated, 1L), (((JobReply.Accepted)reply).Change, story.Job.Revision));
         Assert.NotNull(story.Job.Pause);

@@ -8,14 +8,14 @@ namespace Dcron.Core.Tests.Rules;
 /// <summary>A job is deleted while it runs, and another is created with its name.</summary>
 public sealed class ReusedNameSpec
 {
-    private readonly Story story = Story.Of("@manually");
-    private readonly AttemptId old;
+    private readonly Story story = Story.Create("@manually");
+    private readonly AttemptId oldAttempt;
 
     public ReusedNameSpec()
     {
         story.Run("m1");
-        old = story.Job.Open[0].Attempts[0].Id;
-        story.Starts(old);
+        oldAttempt = story.Job.Open[0].Attempts[0].Id;
+        story.MarkStarted(oldAttempt);
         story.At(5).Delete();
         story.At(6).Put(Story.Definition("@manually"));
     }
@@ -23,31 +23,31 @@ public sealed class ReusedNameSpec
     [Fact]
     public void The_old_run_does_not_count_for_the_new_job_or_alert()
     {
-        story.At(7).Finishes(old, Outcome.Failed);
+        story.At(7).Finish(oldAttempt, Outcome.Failed);
 
         Assert.Empty(story.Job.Open);
         Assert.Empty(story.Job.Last);
         Assert.Equal(Counters.None, story.Job.Counters);
-        Assert.Null(Setback.Of(Assert.Single(story.Ends)));
+        Assert.Null(RunFailure.FromEvent(Assert.Single(story.EndedExecutions)));
     }
 
     [Fact]
     public void A_run_of_the_new_job_counts()
     {
-        story.Ask(new JobCommand.Run(story.Job.Name, "m2") { Force = true });
+        story.Send(new JobCommand.Run(story.Job.Name, "m2") { Force = true });
 
-        story.At(7).Finishes(story.Job.Open[1].Attempts[0].Id, Outcome.Failed);
+        story.At(7).Finish(story.Job.Open[1].Attempts[0].Id, Outcome.Failed);
 
         Assert.Equal((1, 1L), (story.Job.Last.Length, story.Job.Counters.Failed));
-        Assert.NotNull(Setback.Of(Assert.Single(story.Ends)));
+        Assert.NotNull(RunFailure.FromEvent(Assert.Single(story.EndedExecutions)));
     }
 
     [Fact]
     public void Only_a_caller_without_label_limits_can_kill_the_old_run()
     {
-        var kill = new JobCommand.Kill(old.Execution, "killed");
+        var kill = new JobCommand.Kill(oldAttempt.Execution, "killed");
 
-        Assert.IsType<JobReply.NotFound>(story.Ask(kill with { Caller = new Caller(CallerKind.Person, "ada", Role.Operator, [new("team", "a")]) }));
-        Assert.IsType<JobReply.KillAccepted>(story.Ask(kill));
+        Assert.IsType<JobReply.NotFound>(story.Send(kill with { Caller = new Caller(CallerKind.Person, "ada", Role.Operator, [new("team", "a")]) }));
+        Assert.IsType<JobReply.KillAccepted>(story.Send(kill));
     }
 }

@@ -9,9 +9,9 @@ namespace Dcron.Core.Tests.Rules;
 /// <summary>The store holds the state of noon. The rollback is noticed at second 100, so the missing window ends at second 117.</summary>
 public sealed class RollbacksSpec
 {
-    private static readonly StoreRollback Rollback = StoreRollback.Of(Story.Noon.AddSeconds(100), armAhead: TimeSpan.FromSeconds(15));
+    private static readonly StoreRollback Rollback = StoreRollback.Create(Story.Noon.AddSeconds(100), armAhead: TimeSpan.FromSeconds(15));
     private static readonly JobDefinition Plain = Story.Definition("*/10 * * * * *");
-    private static readonly JobDefinition Eager = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
+    private static readonly JobDefinition CatchUpAllJob = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
 
     [Theory]
     [InlineData(CatchUp.All)]
@@ -19,7 +19,7 @@ public sealed class RollbacksSpec
     [InlineData(CatchUp.Skip)]
     public void The_missing_window_is_skipped_whatever_the_misfire_policy(CatchUp policy)
     {
-        var story = RolledBack(Story.Of(Plain with { Misfire = Plain.Misfire with { Policy = policy } }), at: 105).Plan();
+        var story = ApplyRollback(Story.Create(Plain with { Misfire = Plain.Misfire with { Policy = policy } }), at: 105).Plan();
 
         Assert.Equal([120], PlannedDues(story));
         var skip = Assert.Single(story.Skips);
@@ -28,12 +28,12 @@ public sealed class RollbacksSpec
 
     [Fact]
     public void Downtime_after_the_window_follows_the_misfire_policy() =>
-        Assert.Equal([120, 130, 140, 150, 160], PlannedDues(RolledBack(Story.Of(Eager), at: 150).Plan()));
+        Assert.Equal([120, 130, 140, 150, 160], PlannedDues(ApplyRollback(Story.Create(CatchUpAllJob), at: 150).Plan()));
 
     [Fact]
     public void An_at_least_once_job_catches_up()
     {
-        var story = RolledBack(Story.Of(Eager with { OnLost = OnLost.Rerun }), at: 105).Plan();
+        var story = ApplyRollback(Story.Create(CatchUpAllJob with { OnLost = OnLost.Rerun }), at: 105).Plan();
 
         Assert.Empty(story.Skips);
         Assert.Equal(20, PlannedDues(story)[0]);
@@ -42,11 +42,11 @@ public sealed class RollbacksSpec
     [Fact]
     public void A_paused_job_does_not_catch_up_the_missing_window_when_resumed()
     {
-        var story = Story.Of(Eager);
+        var story = Story.Create(CatchUpAllJob);
         story.Pause();
-        story.DisarmsAll();
+        story.DisarmAll();
 
-        RolledBack(story, at: 130).Resume();
+        ApplyRollback(story, at: 130).Resume();
 
         Assert.Equal([120, 130, 140], PlannedDues(story));
     }
@@ -54,7 +54,7 @@ public sealed class RollbacksSpec
     [Fact]
     public void A_job_created_after_the_rollback_is_not_affected()
     {
-        var story = RolledBack(new Story(), at: 105);
+        var story = ApplyRollback(new Story(), at: 105);
 
         story.Put(Plain);
 
@@ -68,16 +68,16 @@ public sealed class RollbacksSpec
     [InlineData("on a node that is gone")]
     public void An_armed_attempt_is_lost_instead_of_armed_again(string how)
     {
-        var story = Story.Of(Eager);
-        if (how == "revoked by a drain") story.Drains("a");
+        var story = Story.Create(CatchUpAllJob);
+        if (how == "revoked by a drain") story.DrainNode("a");
         var attempt = story.Job.Open[0].Attempts[0];
         story.Nodes = [Story.Node("a", 2)];
-        var decision = new Decision(story.Job, RolledBack(story, at: 105).PlanningContext);
+        var decision = new Decision(story.Job, ApplyRollback(story, at: 105).PlanningContext);
 
-        if (how == "unknown to its executor") Assert.False(Results.ArmAgain(decision, attempt));
-        else if (how == "revoked by a drain") Results.Disarmed(decision, attempt.Id);
-        else if (how == "on a node that is gone") Results.NodeGone(decision, attempt.On, stoppedBy: null, Doubt.Expired);
-        else Results.NodeIsBack(decision, attempt.On, _ => false);
+        if (how == "unknown to its executor") Assert.False(Results.TryPrepareRearm(decision, attempt));
+        else if (how == "revoked by a drain") Results.HandleDisarmed(decision, attempt.Id);
+        else if (how == "on a node that is gone") Results.HandleNodeGone(decision, attempt.On, stoppedBy: null, InDoubtPolicy.Expired);
+        else Results.HandleNodeReturned(decision, attempt.On, _ => false);
 
         Assert.Empty(decision.State!.Open);
         Assert.Equal((Outcome.Lost, Rollbacks.Reason), (decision.State.Last[0].Outcome, decision.State.Last[0].Reason));
@@ -86,24 +86,24 @@ public sealed class RollbacksSpec
     [Fact]
     public void An_attempt_that_waited_for_a_node_is_lost()
     {
-        var story = Story.Of(Eager);
-        story.Leaves("a");
+        var story = Story.Create(CatchUpAllJob);
+        story.RemoveNode("a");
         story.Nodes = [Story.Node("b", 2)];
 
-        RolledBack(story, at: 105).Plan();
+        ApplyRollback(story, at: 105).Plan();
 
-        Assert.Equal([120], story.OpenDues);
-        Assert.Equal(Outcome.Lost, Assert.Single(story.Ends).Outcome);
+        Assert.Equal([120], story.OpenDueTimes);
+        Assert.Equal(Outcome.Lost, Assert.Single(story.EndedExecutions).Outcome);
     }
 
     [Fact]
     public void An_attempt_that_still_runs_reports_its_result()
     {
-        var story = RolledBack(Story.Of(Eager), at: 105).Plan();
+        var story = ApplyRollback(Story.Create(CatchUpAllJob), at: 105).Plan();
 
-        story.Finishes(story.First(10), Outcome.Succeeded);
+        story.Finish(story.FirstAttempt(10), Outcome.Succeeded);
 
-        Assert.Equal(Outcome.Succeeded, Assert.Single(story.Ends).Outcome);
+        Assert.Equal(Outcome.Succeeded, Assert.Single(story.EndedExecutions).Outcome);
     }
 
     [Theory]
@@ -112,9 +112,9 @@ public sealed class RollbacksSpec
     [InlineData(120, "", true)]
     public void An_upstream_catch_up_does_not_repeat_a_dependent_run(int due, string suffix, bool runs)
     {
-        var story = RolledBack(Story.Of(Story.After(AfterOn.Success, AfterJoin.All, "a")), at: 125);
+        var story = ApplyRollback(Story.Create(Story.DependentJob(AfterOn.Success, AfterJoin.All, "a")), at: 125);
 
-        story.Hears("a", due, suffix: suffix);
+        story.ReceiveUpstreamResult("a", due, suffix: suffix);
 
         Assert.Equal(runs, story.Planned.Any());
         Assert.Equal(!runs, story.Events.OfType<JobEvent.JoinSkipped>().Any(skip => skip.Reason == Rollbacks.Reason));
@@ -123,16 +123,16 @@ public sealed class RollbacksSpec
     [Fact]
     public void A_backfill_from_before_the_rollback_is_cancelled()
     {
-        var story = Story.Of("@daily");
+        var story = Story.Create("@daily");
         DateTimeOffset[] due = [Story.Noon.AddHours(-36), Story.Noon.AddHours(-12)];
-        story.Ask(new JobCommand.Backfill(story.Job.Name, "b1", 1, due[0], due[1], [.. due], MaxParallel: 1));
+        story.Send(new JobCommand.Backfill(story.Job.Name, "b1", 1, due[0], due[1], [.. due], MaxParallel: 1));
 
-        RolledBack(story, at: 105).Plan();
+        ApplyRollback(story, at: 105).Plan();
 
         Assert.Equal(1, story.Job.Backfill!.Cancelled);
     }
 
-    private static Story RolledBack(Story story, double at)
+    private static Story ApplyRollback(Story story, double at)
     {
         story.Events.Clear();
         story.Rollback = Rollback;

@@ -9,20 +9,20 @@ namespace Dcron.Core.Tests.Rules;
 
 public sealed class RunawaySpec
 {
-    private static readonly RunawayLimits Usual = new(10, 1000);
+    private static readonly RunawayLimits TypicalLimits = new(10, 1000);
 
     [Fact]
     public void Pauses_a_job_that_far_exceeds_its_rate_and_gives_the_reason()
     {
-        var story = new Story { Runaway = Usual };
+        var story = new Story { Runaway = TypicalLimits };
         story.Put(Story.Definition("@every 10s"));
-        for (var i = 1; i <= 990; i++) RunAndEnd(story.At(i * 0.01), i);
+        for (var i = 1; i <= 990; i++) RunToSuccess(story.At(i * 0.01), i);
         Assert.Null(story.Job.Pause);
-        for (var i = 991; i <= 1010; i++) RunAndEnd(story, i);
+        for (var i = 991; i <= 1010; i++) RunToSuccess(story, i);
 
-        Assert.Equal(Runaway.By, story.Job.Pause?.By);
+        Assert.Equal(Runaway.PausedBy, story.Job.Pause?.By);
         Assert.StartsWith("1001 executions in the minute from 2026-03-02T12:00:00Z, more than the 1000", story.Job.Pause?.Reason, StringComparison.Ordinal);
-        Assert.True(story.Job.Revoking);
+        Assert.True(story.Job.IsRevoking);
         Assert.Contains("runaway guard has paused it", Assert.IsType<JobReply.Refused>(story.At(90).Run("later")).Reason, StringComparison.Ordinal);
     }
 
@@ -40,12 +40,12 @@ public sealed class RunawaySpec
     {
         var story = new Story { Runaway = new RunawayLimits(2, 5) };
         story.Put(Story.Definition("@every 60s"));
-        for (var i = 1; i <= 5; i++) RunAndEnd(story, i);
+        for (var i = 1; i <= 5; i++) RunToSuccess(story, i);
         // One more execution that no user requested, like one that an upstream job triggers.
-        story.Fires("x");
+        story.InjectExecution("x");
         story.Plan();
 
-        Assert.Equal(Runaway.By, story.Job.Pause?.By);
+        Assert.Equal(Runaway.PausedBy, story.Job.Pause?.By);
         Assert.StartsWith("6 executions in the minute from 2026-03-02T12:00:00Z, more than the 5", story.Job.Pause?.Reason, StringComparison.Ordinal);
         Assert.Contains("runaway guard has paused it", Assert.IsType<JobReply.Refused>(story.At(90).Run("m9")).Reason, StringComparison.Ordinal);
 
@@ -58,9 +58,9 @@ public sealed class RunawaySpec
     public void Does_not_count_runs_triggered_by_dependencies()
     {
         var story = new Story { Runaway = new RunawayLimits(1, 10) };
-        story.Put(Story.After(AfterOn.Success, AfterJoin.All, "a"));
+        story.Put(Story.DependentJob(AfterOn.Success, AfterJoin.All, "a"));
         story.At(1000);
-        for (var i = 1; i <= 30; i++) story.Hears("a", i, number: i);
+        for (var i = 1; i <= 30; i++) story.ReceiveUpstreamResult("a", i, number: i);
 
         Assert.Equal(30, story.Planned.Count());
         Assert.Null(story.Job.Pause);
@@ -71,7 +71,7 @@ public sealed class RunawaySpec
     {
         var story = new Story { Runaway = new RunawayLimits(10, 0) };
         story.Put(Story.Definition("@manually"));
-        for (var i = 1; i <= 3000; i++) RunAndEnd(story, i);
+        for (var i = 1; i <= 3000; i++) RunToSuccess(story, i);
 
         Assert.Null(story.Plan().Job.Pause);
     }
@@ -99,16 +99,16 @@ public sealed class RunawaySpec
                     case 1: story.Put(job with { Timeout = TimeSpan.FromSeconds(seconds) }); break;
                     case 2: story.Pause(); break;
                     case 3: story.Resume(); break;
-                    case 4 when runs < 100: for (var i = 0; i < 20; i++) RunAndEnd(story, ++runs); break;
-                    case 5: foreach (var id in Armed(story)) story.Finishes(id, Outcome.Failed); break;
+                    case 4 when runs < 100: for (var i = 0; i < 20; i++) RunToSuccess(story, ++runs); break;
+                    case 5: foreach (var id in DueArmedAttempts(story)) story.Finish(id, Outcome.Failed); break;
                 }
 
-                story.DisarmsAll();
+                story.DisarmAll();
                 story.Plan();
-                foreach (var id in Armed(story)) story.Finishes(id, Outcome.Succeeded);
+                foreach (var id in DueArmedAttempts(story)) story.Finish(id, Outcome.Succeeded);
             }
 
-            Assert.NotEqual(Runaway.By, story.Job.Pause?.By);
+            Assert.NotEqual(Runaway.PausedBy, story.Job.Pause?.By);
         }, iter: 50);
     }
 
@@ -122,17 +122,17 @@ public sealed class RunawaySpec
         {
             story.Now = story.Now.AddSeconds(1);
             story.Plan();
-            foreach (var id in Armed(story)) story.Finishes(id, Outcome.Succeeded);
+            foreach (var id in DueArmedAttempts(story)) story.Finish(id, Outcome.Succeeded);
         }
 
         Assert.Null(story.Job.Pause);
     }
 
-    private static List<AttemptId> Armed(Story story) =>
+    private static List<AttemptId> DueArmedAttempts(Story story) =>
         [.. story.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed && a.StartAt <= story.Now).Select(a => a.Id)];
 
-    private static void RunAndEnd(Story story, int number)
+    private static void RunToSuccess(Story story, int number)
     {
-        if (story.Run($"m{number}") is JobReply.RunAccepted run) story.Finishes(new AttemptId(run.Execution, "a", 1), Outcome.Succeeded);
+        if (story.Run($"m{number}") is JobReply.RunAccepted run) story.Finish(new AttemptId(run.Execution, "a", 1), Outcome.Succeeded);
     }
 }

@@ -14,7 +14,7 @@ public sealed class RunsSpec
 {
     private static readonly JobDefinition EveryTenSeconds = Story.Definition("@every 10s");
     private static readonly JobId Job = JobId.Of("j");
-    private static readonly RunOverrides Debug = new(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]);
+    private static readonly RunOverrides DebugOverrides = new(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), ["--full"]);
 
     [Theory]
     [InlineData(OverlapPolicy.Skip)]
@@ -27,7 +27,7 @@ public sealed class RunsSpec
             var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
             story.At(5).Run($"m{i}");
 
-            Assert.Equal([5.0, 10], story.OpenDues);
+            Assert.Equal([5.0, 10], story.OpenDueTimes);
             Assert.Single(story.Job.Open.SelectMany(o => o.Attempts).Select(a => a.On).Distinct());
         }
     }
@@ -38,12 +38,12 @@ public sealed class RunsSpec
         var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("DB_PASSWORD", "hush").Add("LEVEL", "debug"), ["--full"]);
         var open = new OpenExecution(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), Trigger.Manual, 1, []) { Overrides = overrides };
 
-        var request = RunRequests.Of(open)!;
+        var request = RunRequests.FromExecution(open)!;
 
         Assert.Equal("DB_PASSWORD=***,LEVEL=debug", string.Join(',', request.Overrides.Environment.Select(e => $"{e.Key}={e.Value}")));
         Assert.Equal(["--full"], request.Overrides.Arguments);
-        Assert.Null(RunRequests.Of(open with { Overrides = null }));
-        Assert.True(RunRequests.Of(open with { Overrides = null, Forced = true })!.Forced);
+        Assert.Null(RunRequests.FromExecution(open with { Overrides = null }));
+        Assert.True(RunRequests.FromExecution(open with { Overrides = null, Forced = true })!.Forced);
     }
 
     [Fact]
@@ -51,12 +51,12 @@ public sealed class RunsSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds);
 
-        var run = Assert.IsType<JobReply.RunAccepted>(story.Ask(new JobCommand.Run(Job, "m1") { By = "ada" })).Execution;
+        var run = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { By = "ada" })).Execution;
 
         var open = story.Job.Find(run)!;
         Assert.Equal("ada", open.By);
-        Assert.Equal("ada", RunRequests.Of(open)!.By);
-        Assert.Null(RunRequests.Of(story.Job.Open.First(o => o.Id != run)));
+        Assert.Equal("ada", RunRequests.FromExecution(open)!.By);
+        Assert.Null(RunRequests.FromExecution(story.Job.Open.First(o => o.Id != run)));
     }
 
     [Fact]
@@ -66,7 +66,7 @@ public sealed class RunsSpec
         story.At(11).Plan();
 
         Assert.Contains("force", Assert.IsType<JobReply.Refused>(story.Run("m1")).Reason, StringComparison.Ordinal);
-        var forced = Assert.IsType<JobReply.RunAccepted>(story.Ask(new JobCommand.Run(Job, "m1") { Force = true })).Execution;
+        var forced = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Force = true })).Execution;
         var open = story.Job.Find(forced)!;
         Assert.True(open.Forced);
         Assert.Equal(OverlapPolicy.Allow, OverlapRules.PolicyAtExecutor(story.Job.Definition, open));
@@ -77,7 +77,7 @@ public sealed class RunsSpec
     [Fact]
     public void Revokes_nothing_while_waiting_for_a_node_if_overlap_is_allowed()
     {
-        var story = Story.Of(EveryTenSeconds with { Target = Target.AnyOneNode with { Wait = TimeSpan.FromMinutes(10) } });
+        var story = Story.Create(EveryTenSeconds with { Target = Target.AnyOneNode with { Wait = TimeSpan.FromMinutes(10) } });
         story.Nodes = [];
 
         Assert.IsType<JobReply.RunAccepted>(story.At(5).Run("m1"));
@@ -91,11 +91,11 @@ public sealed class RunsSpec
         var story = Story.OnThreeNodes(EveryTenSeconds with { Overlap = OverlapPolicy.Queue, Target = Target.AnyOneNode with { Nodes = 2 } });
         story.At(5).Run("m1");
         Assert.All(story.Job.Open[0].Attempts, a => Assert.Equal(AttemptPhase.Revoking, a.Phase));
-        story.DisarmsAll();
+        story.DisarmAll();
 
         Assert.Equal(2, story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts.Count(a => a.Phase == AttemptPhase.Armed));
         Assert.All(story.Job.Open[0].Attempts, a => Assert.NotEqual(AttemptPhase.Armed, a.Phase));
-        foreach (var attempt in story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts) story.Finishes(attempt.Id, Outcome.Succeeded);
+        foreach (var attempt in story.Job.Open.Single(o => o.Trigger == Trigger.Manual).Attempts) story.Finish(attempt.Id, Outcome.Succeeded);
         Assert.Equal(2, story.Job.Open.Single().Attempts.Count(a => a.Phase == AttemptPhase.Armed));
     }
 
@@ -103,11 +103,11 @@ public sealed class RunsSpec
     public void Keeps_its_overrides_for_a_retry_and_a_move()
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Schedule = Story.Definition("@manually").Schedule, Retry = RetryPolicy.None with { Attempts = 2 } });
-        var run = Assert.IsType<JobReply.RunAccepted>(story.Ask(new JobCommand.Run(Job, "m1") { Overrides = Debug })).Execution;
-        story.At(1).Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
+        var run = Assert.IsType<JobReply.RunAccepted>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides })).Execution;
+        story.At(1).Finish(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
 
-        Assert.Equal(Debug, story.Job.Find(run)!.Overrides);
-        var work = Assert.IsType<ShellWork>(Debug.Apply(new ShellWork { Command = "x", Environment = Debug.Environment.SetItem("LEVEL", "info").Add("A", "b") }));
+        Assert.Equal(DebugOverrides, story.Job.Find(run)!.Overrides);
+        var work = Assert.IsType<ShellWork>(DebugOverrides.Apply(new ShellWork { Command = "x", Environment = DebugOverrides.Environment.SetItem("LEVEL", "info").Add("A", "b") }));
         Assert.Equal(("x", "debug", "b"), (work.Command, work.Environment["LEVEL"], work.Environment["A"]));
         Assert.Equal(["--full"], work.Arguments);
     }
@@ -117,7 +117,7 @@ public sealed class RunsSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Work = new HttpWork { Url = "http://localhost" } });
 
-        Assert.Contains("type is http", Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Run(Job, "m1") { Overrides = Debug })).Reason, StringComparison.Ordinal);
+        Assert.Contains("type is http", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "m1") { Overrides = DebugOverrides })).Reason, StringComparison.Ordinal);
         Assert.IsType<JobReply.RunAccepted>(story.Run("m1"));
     }
 
@@ -128,13 +128,13 @@ public sealed class RunsSpec
         var first = story.Run("k1");
         for (var i = 0; i < 20; i++)
         {
-            foreach (var open in story.Job.Open) story.Finishes(open.Attempts[0].Id, Outcome.Succeeded);
+            foreach (var open in story.Job.Open) story.Finish(open.Attempts[0].Id, Outcome.Succeeded);
             story.At(60 * (i + 1)).Run($"m{i}");
         }
 
         Assert.Equal(first, story.Run("k1"));
-        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Run(Job, "k1") { Overrides = Debug })).Reason, StringComparison.Ordinal);
-        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Run(Job, "k1") { Force = true })).Reason, StringComparison.Ordinal);
+        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Overrides = DebugOverrides })).Reason, StringComparison.Ordinal);
+        Assert.Contains("another key", Assert.IsType<JobReply.Refused>(story.Send(new JobCommand.Run(Job, "k1") { Force = true })).Reason, StringComparison.Ordinal);
         story.At(25 * 3600).Run("m99");
         Assert.NotEqual(first, story.Run("k1"));
     }
@@ -150,7 +150,7 @@ public sealed class RunsSpec
 
         Assert.Single(story.Events.OfType<JobEvent.ExecutionKilled>());
         Assert.Equal("killed by ada", story.Job.Find(open.Id)!.KillReason);
-        story.Finishes(open.Attempts[0].Id, Outcome.Failed);
+        story.Finish(open.Attempts[0].Id, Outcome.Failed);
         Assert.Null(story.Job.Find(open.Id));
         Assert.IsType<JobReply.NotFound>(Kill(story, open.Id));
     }
@@ -162,16 +162,16 @@ public sealed class RunsSpec
         story.At(10).Plan().At(20).Plan();
         Kill(story, story.Job.Open[1].Id);
 
-        Assert.Equal([10.0], story.OpenDues);
+        Assert.Equal([10.0], story.OpenDueTimes);
         Assert.Equal((Outcome.Cancelled, "killed by ada"), (story.Job.Last[0].Outcome, story.Job.Last[0].Reason));
     }
 
     [Fact]
     public void An_execution_killed_early_is_not_replanned_after_a_pause_or_edit()
     {
-        var story = Story.Of(EveryTenSeconds);
+        var story = Story.Create(EveryTenSeconds);
         Kill(story, story.Job.Open[0].Id);
-        story.At(1).Finishes(story.First(10), Outcome.Cancelled);
+        story.At(1).Finish(story.FirstAttempt(10), Outcome.Cancelled);
         story.At(2).Pause();
         story.At(3).Resume();
         story.Put(EveryTenSeconds with { Timeout = TimeSpan.FromMinutes(1) });
@@ -182,11 +182,11 @@ public sealed class RunsSpec
     [Fact]
     public void A_running_execution_of_a_deleted_job_can_be_killed()
     {
-        var story = Story.Of(EveryTenSeconds);
-        story.At(11).Starts(story.First(10));
+        var story = Story.Create(EveryTenSeconds);
+        story.At(11).MarkStarted(story.FirstAttempt(10));
         story.Delete();
 
-        Assert.IsType<JobReply.KillAccepted>(Kill(story, story.First(10).Execution));
+        Assert.IsType<JobReply.KillAccepted>(Kill(story, story.FirstAttempt(10).Execution));
     }
 
     [Fact]
@@ -195,10 +195,10 @@ public sealed class RunsSpec
         var story = Story.OnThreeNodes(EveryTenSeconds with { OnLost = OnLost.Rerun });
         var first = story.Job.Open[0];
         Kill(story, first.Id);
-        story.Leaves(first.Attempts[0].Id.Node);
+        story.RemoveNode(first.Attempts[0].Id.Node);
 
         Assert.Equal((Outcome.Cancelled, "killed by ada"), (story.Job.Last[0].Outcome, story.Job.Last[0].Reason));
     }
 
-    private static JobReply Kill(Story story, ExecutionId id) => story.Ask(new JobCommand.Kill(id, "killed by ada"));
+    private static JobReply Kill(Story story, ExecutionId id) => story.Send(new JobCommand.Kill(id, "killed by ada"));
 }

@@ -14,8 +14,8 @@ public sealed class SlotQueueSpec
     [Fact]
     public void Serves_by_priority_then_time_then_name()
     {
-        var queue = Queue(new SlotLimits(10, []));
-        queue.Note(0, 0, [Waits("b", 0, 5), Waits("a", 0, 5), Waits("c", 0, 1), Waits("d", 7, 9), Waits("e", -7, 0)]);
+        var queue = CreateQueue(new SlotLimits(10, []));
+        queue.ApplyReport(0, 0, [WaitingJob("b", 0, 5), WaitingJob("a", 0, 5), WaitingJob("c", 0, 1), WaitingJob("d", 7, 9), WaitingJob("e", -7, 0)]);
 
         Assert.Equal(["d", "c", "a", "b", "e"], queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value));
     }
@@ -23,10 +23,10 @@ public sealed class SlotQueueSpec
     [Fact]
     public void Grants_up_to_the_limit_and_lists_waiting_executions_with_reasons()
     {
-        var queue = Queue(new SlotLimits(2, []));
-        queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1), Waits("c", 0, 2), Waits("d", 5, 3)]);
+        var queue = CreateQueue(new SlotLimits(2, []));
+        queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1), WaitingJob("c", 0, 2), WaitingJob("d", 5, 3)]);
 
-        Assert.Equal(["d", "a"], Granted(queue));
+        Assert.Equal(["d", "a"], GrantNextJobs(queue));
         Assert.Equal([(1, "b"), (2, "c")], queue.Queued(Noon).Select(q => (q.Position, q.Execution.Job.Value)));
         Assert.All(queue.Queued(Noon), q => Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason));
         Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.Limits);
@@ -35,57 +35,57 @@ public sealed class SlotQueueSpec
     [Fact]
     public void A_slot_is_free_again_when_its_attempt_is_over()
     {
-        var queue = Queue(new SlotLimits(1, []));
-        queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1)]);
+        var queue = CreateQueue(new SlotLimits(1, []));
+        queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1)]);
         var number = queue.GrantNext(Noon).Single().Number;
-        queue.Note(0, number, [Runs("a", 1)]);
+        queue.ApplyReport(0, number, [RunningJob("a", 1)]);
         Assert.Empty(queue.GrantNext(Noon));
 
-        queue.Note(0, 0, [Runs("a", 0)]);
+        queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
 
-        Assert.Equal(["b"], Granted(queue));
+        Assert.Equal(["b"], GrantNextJobs(queue));
     }
 
     [Fact]
     public void An_unused_grant_passes_to_the_next_request()
     {
-        var queue = Queue(new SlotLimits(1, []));
-        queue.Note(0, 0, [Waits("a", 0, 0), Waits("b", 0, 1)]);
+        var queue = CreateQueue(new SlotLimits(1, []));
+        queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0), WaitingJob("b", 0, 1)]);
         var number = queue.GrantNext(Noon).Single().Number;
 
         // The job's node was gone when the grant arrived, so the job no longer waits for a slot.
-        queue.Note(0, number, [Runs("a", 0)]);
+        queue.ApplyReport(0, number, [RunningJob("a", 0)]);
 
-        Assert.Equal(["b"], Granted(queue));
+        Assert.Equal(["b"], GrantNextJobs(queue));
     }
 
     [Fact]
     public void Jobs_at_a_label_limit_do_not_block_other_jobs()
     {
-        var queue = Queue(new SlotLimits(3, [(Db, 1)]));
-        queue.Note(0, 0, [Waits("a", 9, 0, db: true), Waits("b", 9, 1, db: true), Waits("c", 0, 2)]);
+        var queue = CreateQueue(new SlotLimits(3, [(Db, 1)]));
+        queue.ApplyReport(0, 0, [WaitingJob("a", 9, 0, db: true), WaitingJob("b", 9, 1, db: true), WaitingJob("c", 0, 2)]);
 
-        Assert.Equal(["a", "c"], Granted(queue));
+        Assert.Equal(["a", "c"], GrantNextJobs(queue));
         Assert.Equal("waiting for a slot under the concurrency limit pool=db (1 of 1 in use)", queue.Queued(Noon).Single().Reason);
     }
 
     [Fact]
     public void A_request_larger_than_the_limit_takes_all_slots()
     {
-        var queue = Queue(new SlotLimits(2, []));
-        queue.Note(0, 0, [Runs("a", 1), Waits("b", 0, 0, weight: 5)]);
+        var queue = CreateQueue(new SlotLimits(2, []));
+        queue.ApplyReport(0, 0, [RunningJob("a", 1), WaitingJob("b", 0, 0, weight: 5)]);
         Assert.Empty(queue.GrantNext(Noon));
 
-        queue.Note(0, 0, [Runs("a", 0)]);
+        queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
 
-        Assert.Equal(["b"], Granted(queue));
+        Assert.Equal(["b"], GrantNextJobs(queue));
     }
 
     [Fact]
     public void Reserves_freed_slots_for_a_multi_slot_request()
     {
-        var queue = Queue(new SlotLimits(2, []));
-        queue.Note(0, 0, [Runs("a", 1), Waits("b", 0, 0, weight: 2), Waits("c", 0, 1)]);
+        var queue = CreateQueue(new SlotLimits(2, []));
+        queue.ApplyReport(0, 0, [RunningJob("a", 1), WaitingJob("b", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
 
         Assert.Empty(queue.GrantNext(Noon));
         Assert.Equal(["b", "c"], queue.Queued(Noon).Select(q => q.Execution.Job.Value));
@@ -96,15 +96,15 @@ public sealed class SlotQueueSpec
             ],
             queue.Queued(Noon).Select(q => q.Reason));
 
-        queue.Note(0, 0, [Runs("a", 0)]);
-        Assert.Equal(["b"], Granted(queue));
+        queue.ApplyReport(0, 0, [RunningJob("a", 0)]);
+        Assert.Equal(["b"], GrantNextJobs(queue));
     }
 
     [Fact]
     public void Stops_reserving_slots_after_the_reservation_times_out()
     {
-        var queue = Queue(new SlotLimits(2, []));
-        queue.Note(0, 0, [Runs("hangs", 1), Waits("b", 0, 0, weight: 2), Waits("b2", 0, 0, weight: 2), Waits("c", 0, 1)]);
+        var queue = CreateQueue(new SlotLimits(2, []));
+        queue.ApplyReport(0, 0, [RunningJob("hangs", 1), WaitingJob("b", 0, 0, weight: 2), WaitingJob("b2", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
         Assert.Empty(queue.GrantNext(Noon));
 
         Assert.Equal("c", queue.GrantNext(Noon.AddMinutes(11)).Single().Place.Request.Attempt.Execution.Job.Value);
@@ -113,11 +113,11 @@ public sealed class SlotQueueSpec
     [Fact]
     public void The_reservation_timeout_starts_when_a_slot_is_first_reserved()
     {
-        var queue = Queue(new SlotLimits(2, []));
-        queue.Note(0, 0, [Runs("a", 2), Waits("b", 0, 0, weight: 2), Waits("c", 0, 1)]);
+        var queue = CreateQueue(new SlotLimits(2, []));
+        queue.ApplyReport(0, 0, [RunningJob("a", 2), WaitingJob("b", 0, 0, weight: 2), WaitingJob("c", 0, 1)]);
         Assert.Empty(queue.GrantNext(Noon));
 
-        queue.Note(0, 0, [Runs("a", 1)]);
+        queue.ApplyReport(0, 0, [RunningJob("a", 1)]);
         Assert.Empty(queue.GrantNext(Noon.AddMinutes(30)));
         Assert.Empty(queue.GrantNext(Noon.AddMinutes(39)));
 
@@ -128,14 +128,14 @@ public sealed class SlotQueueSpec
     public void Grants_nothing_until_every_partition_has_reported_its_running_attempts()
     {
         var queue = new SlotQueue(new SlotLimits(1, []), 2);
-        var (zero, one) = (NameIn(0), NameIn(1));
-        queue.Begin(0);
-        queue.Note(0, 0, [Waits(zero, 0, 0)]);
+        var (zero, one) = (JobNameInPartition(0), JobNameInPartition(1));
+        queue.ResetPartition(0);
+        queue.ApplyReport(0, 0, [WaitingJob(zero, 0, 0)]);
         Assert.Empty(queue.GrantNext(Noon));
         Assert.Equal("the new active scheduler is still counting running attempts", queue.Queued(Noon).Single().Reason);
 
-        queue.Begin(1);
-        queue.Note(1, 0, [Runs(one, 1)]);
+        queue.ResetPartition(1);
+        queue.ApplyReport(1, 0, [RunningJob(one, 1)]);
 
         Assert.Empty(queue.GrantNext(Noon));
     }
@@ -143,14 +143,14 @@ public sealed class SlotQueueSpec
     [Fact]
     public void A_restarted_partition_replaces_its_earlier_state()
     {
-        var queue = Queue(new SlotLimits(1, []));
-        queue.Note(0, 0, [Waits("a", 0, 0)]);
+        var queue = CreateQueue(new SlotLimits(1, []));
+        queue.ApplyReport(0, 0, [WaitingJob("a", 0, 0)]);
         Assert.Single(queue.GrantNext(Noon));
 
-        queue.Begin(0);
-        queue.Note(0, 0, [Waits("b", 0, 0)]);
+        queue.ResetPartition(0);
+        queue.ApplyReport(0, 0, [WaitingJob("b", 0, 0)]);
 
-        Assert.Equal(["b"], Granted(queue));
+        Assert.Equal(["b"], GrantNextJobs(queue));
         Assert.Empty(queue.Queued(Noon));
     }
 
@@ -160,37 +160,37 @@ public sealed class SlotQueueSpec
     {
         Gen.Select(Gen.Int[0, 4], Gen.Int[0, 19]).Array[20, 200].Seeded().Sample(steps =>
         {
-            var world = new World();
+            var world = new SimulatedPartition();
             foreach (var (what, which) in steps) world.Step(what, which);
-            world.RunOut();
+            world.RunToCompletion();
         });
     }
 
-    private sealed class World
+    private sealed class SimulatedPartition
     {
-        private readonly SlotQueue queue = Queue(new SlotLimits(4, [(Db, 2)]));
+        private readonly SlotQueue queue = CreateQueue(new SlotLimits(4, [(Db, 2)]));
         private readonly HashSet<int> waiting = [];
         private readonly HashSet<int> running = [];
-        private readonly List<SlotQueue.Grant> unheard = [];
+        private readonly List<SlotQueue.Grant> undeliveredGrants = [];
         private int served;
-        private int asked;
+        private int requested;
 
-        public void Step(int what, int which)
+        public void Step(int action, int job)
         {
-            switch (what)
+            switch (action)
             {
-                case 0 or 1 when !running.Contains(which) && waiting.Add(which): asked++; Tell(0, which); break;
-                case 2: Hear(); break;
-                case 3 when running.Remove(which): Tell(0, which); break;
-                case 4 when which == 0: Crash(); break;
+                case 0 or 1 when !running.Contains(job) && waiting.Add(job): requested++; Report(0, job); break;
+                case 2: DeliverGrants(); break;
+                case 3 when running.Remove(job): Report(0, job); break;
+                case 4 when job == 0: Crash(); break;
             }
 
-            unheard.AddRange(queue.GrantNext(Noon));
+            undeliveredGrants.AddRange(queue.GrantNext(Noon));
             Assert.InRange(running.Count, 0, 4);
             Assert.InRange(running.Count(r => r % 2 == 0), 0, 2);
         }
 
-        public void RunOut()
+        public void RunToCompletion()
         {
             for (var i = 0; i < 500 && waiting.Count > 0; i++)
             {
@@ -199,56 +199,56 @@ public sealed class SlotQueueSpec
             }
 
             Assert.Empty(waiting);
-            Assert.Equal(asked, served);
+            Assert.Equal(requested, served);
         }
 
-        private void Hear()
+        private void DeliverGrants()
         {
-            if (unheard.Count == 0) return;
-            var heard = unheard.Max(g => g.Number);
-            List<int> placed = [.. unheard.Select(g => int.Parse(g.Place.Request.Attempt.Execution.Job.Value[1..]))];
-            unheard.Clear();
+            if (undeliveredGrants.Count == 0) return;
+            var lastGrant = undeliveredGrants.Max(g => g.Number);
+            List<int> placed = [.. undeliveredGrants.Select(g => int.Parse(g.Place.Request.Attempt.Execution.Job.Value[1..]))];
+            undeliveredGrants.Clear();
             foreach (var one in placed.Where(waiting.Remove))
             {
                 running.Add(one);
                 served++;
             }
 
-            queue.Note(0, heard, placed.Select(State));
+            queue.ApplyReport(0, lastGrant, placed.Select(GetSlots));
         }
 
         private void Crash()
         {
-            unheard.Clear();
-            queue.Begin(0);
-            queue.Note(0, 0, waiting.Concat(running).Distinct().Select(State).ToList());
+            undeliveredGrants.Clear();
+            queue.ResetPartition(0);
+            queue.ApplyReport(0, 0, waiting.Concat(running).Distinct().Select(GetSlots).ToList());
         }
 
-        private void Tell(long heard, int which) => queue.Note(0, heard, [State(which)]);
+        private void Report(long lastGrant, int which) => queue.ApplyReport(0, lastGrant, [GetSlots(which)]);
 
-        private JobSlots State(int which) => waiting.Contains(which)
-            ? Waits($"j{which}", which % 3, which, db: which % 2 == 0)
-            : Runs($"j{which}", running.Contains(which) ? 1 : 0, db: which % 2 == 0);
+        private JobSlots GetSlots(int which) => waiting.Contains(which)
+            ? WaitingJob($"j{which}", which % 3, which, db: which % 2 == 0)
+            : RunningJob($"j{which}", running.Contains(which) ? 1 : 0, db: which % 2 == 0);
     }
 
-    private static SlotQueue Queue(SlotLimits limits)
+    private static SlotQueue CreateQueue(SlotLimits limits)
     {
         var queue = new SlotQueue(limits, 1);
-        queue.Begin(0);
+        queue.ResetPartition(0);
         return queue;
     }
 
-    private static string NameIn(int partition) => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == partition);
+    private static string JobNameInPartition(int partition) => Enumerable.Range(0, 100).Select(i => $"j{i}").First(n => JobId.Of(n).PartitionOf(2) == partition);
 
-    private static IEnumerable<string> Granted(SlotQueue queue) => queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value);
+    private static IEnumerable<string> GrantNextJobs(SlotQueue queue) => queue.GrantNext(Noon).Select(g => g.Place.Request.Attempt.Execution.Job.Value);
 
-    private static JobSlots Waits(string job, int priority, int seconds, bool db = false, int weight = 1)
+    private static JobSlots WaitingJob(string job, int priority, int seconds, bool db = false, int weight = 1)
     {
         var at = Noon.AddSeconds(seconds);
         return new JobSlots(JobId.Of(job), Limits(db), priority, 0, [new SlotRequest(new AttemptId(ExecutionId.Scheduled(JobId.Of(job), at), "", 1), at, weight)]);
     }
 
-    private static JobSlots Runs(string job, int taken, bool db = false) => new(JobId.Of(job), Limits(db), 0, taken, []);
+    private static JobSlots RunningJob(string job, int taken, bool db = false) => new(JobId.Of(job), Limits(db), 0, taken, []);
 
     private static ImmutableArray<string> Limits(bool db) => db ? ["cluster", "pool=db"] : ["cluster"];
 }

@@ -17,20 +17,20 @@ public sealed class StopsSpec
     [MemberData(nameof(Policies))]
     public void An_attempt_interrupted_by_a_shutdown_is_handled_like_a_crash(OnLost onLost, int attempts)
     {
-        var (crashed, stopped) = (Running(onLost, attempts, Story.Node("b", 2)), Running(onLost, attempts, Story.Node("b", 2)));
-        crashed.At(70).Leaves("a");
-        stopped.Drains("a");
-        stopped.At(70).EndsAs(stopped.First(60), new AttemptResult(Outcome.Lost, 143, CutOff.Reason("a"), stopped.Now, stopped.Now));
+        var (crashed, stopped) = (CreateRunningStory(onLost, attempts, Story.Node("b", 2)), CreateRunningStory(onLost, attempts, Story.Node("b", 2)));
+        crashed.At(70).RemoveNode("a");
+        stopped.DrainNode("a");
+        stopped.At(70).FinishWith(stopped.FirstAttempt(60), new AttemptResult(Outcome.Lost, 143, CutOff.FormatReason("a"), stopped.Now, stopped.Now));
 
-        Assert.Equal(Shape(crashed), Shape(stopped));
+        Assert.Equal(DescribeEvents(crashed), DescribeEvents(stopped));
         Assert.Equal(onLost == OnLost.Rerun, stopped.Job.Open.Length == 1);
     }
 
     [Fact]
     public void A_shutdown_cancellation_from_the_first_release_counts_as_lost()
     {
-        var story = Running(OnLost.Rerun, 1);
-        story.EndsAs(story.First(60), new AttemptResult(Outcome.Cancelled, null, "the node stopped before it had ended", story.Now, story.Now));
+        var story = CreateRunningStory(OnLost.Rerun, 1);
+        story.FinishWith(story.FirstAttempt(60), new AttemptResult(Outcome.Cancelled, null, "the node stopped before it had ended", story.Now, story.Now));
 
         var result = story.Events.OfType<JobEvent.AttemptFinished>().Single().Result;
         Assert.Equal((Outcome.Lost, "node a was stopped while it ran"), (result.Outcome, result.Reason));
@@ -40,9 +40,9 @@ public sealed class StopsSpec
     [Fact]
     public void Due_times_wait_while_the_only_node_shuts_down_and_restarts()
     {
-        var story = Running(OnLost.Mark, 1);
-        story.Drains("a");
-        for (var second = 115; second <= 145; second++) StillStopping(story, second);
+        var story = CreateRunningStory(OnLost.Mark, 1);
+        story.DrainNode("a");
+        for (var second = 115; second <= 145; second++) PlanDuringShutdown(story, second);
         Assert.Empty(story.Skips);
 
         // The node has left, and restarts within the grace period for finding a node.
@@ -56,22 +56,22 @@ public sealed class StopsSpec
     [Fact]
     public void Attempts_armed_on_the_only_node_wait_during_its_shutdown()
     {
-        var story = Story.Of(EveryMinute);
+        var story = Story.Create(EveryMinute);
         story.At(50).Plan();
-        story.Drains("a");
-        story.DisarmsAll();
-        for (var second = 51; second <= 90; second++) StillStopping(story, second);
+        story.DrainNode("a");
+        story.DisarmAll();
+        for (var second = 51; second <= 90; second++) PlanDuringShutdown(story, second);
 
-        Assert.Equal([60], story.OpenDues);
-        Assert.Empty(story.Ends);
+        Assert.Equal([60], story.OpenDueTimes);
+        Assert.Empty(story.EndedExecutions);
     }
 
     [Fact]
     public void Due_times_are_skipped_if_the_node_does_not_return()
     {
-        var story = Running(OnLost.Mark, 1);
-        story.Drains("a");
-        for (var second = 115; second <= 145; second++) StillStopping(story, second);
+        var story = CreateRunningStory(OnLost.Mark, 1);
+        story.DrainNode("a");
+        for (var second = 115; second <= 145; second++) PlanDuringShutdown(story, second);
         story.At(154).Plan();
         Assert.Empty(story.Skips);
         story.At(155).Plan();
@@ -82,28 +82,28 @@ public sealed class StopsSpec
     [Fact]
     public void The_shutdown_of_an_ineligible_node_does_not_delay_a_skip()
     {
-        var story = Story.Of(EveryMinute with { Target = Target.AnyOneNode with { Tags = Story.Node("", 0, ("gpu", "a100")).Tags } });
-        for (var second = 50; second <= 70; second++) StillStopping(story, second);
+        var story = Story.Create(EveryMinute with { Target = Target.AnyOneNode with { Tags = Story.Node("", 0, ("gpu", "a100")).Tags } });
+        for (var second = 50; second <= 70; second++) PlanDuringShutdown(story, second);
 
         Assert.Equal([60], story.Skips.Select(s => Story.Seconds(s.Through)));
     }
 
-    private static void StillStopping(Story story, double second)
+    private static void PlanDuringShutdown(Story story, double second)
     {
         story.Stopped = [new StoppedNode(Story.Node("a", 1), Story.Noon.AddSeconds(second))];
         story.At(second).Plan();
     }
 
-    private static Story Running(OnLost onLost, int attempts, params NodeInfo[] others)
+    private static Story CreateRunningStory(OnLost onLost, int attempts, params NodeInfo[] others)
     {
-        var story = Story.Of(EveryMinute with { OnLost = onLost, Retry = RetryPolicy.None with { Attempts = attempts } });
+        var story = Story.Create(EveryMinute with { OnLost = onLost, Retry = RetryPolicy.None with { Attempts = attempts } });
         story.At(50).Plan();
-        story.At(61).Starts(story.First(60));
+        story.At(61).MarkStarted(story.FirstAttempt(60));
         story.Nodes.AddRange(others);
         return story;
     }
 
-    private static string Shape(Story story) => string.Join('\n', story.Events.Where(e => e is not JobEvent.AttemptsRevoked).Select(e => e switch
+    private static string DescribeEvents(Story story) => string.Join('\n', story.Events.Where(e => e is not JobEvent.AttemptsRevoked).Select(e => e switch
     {
         JobEvent.AttemptFinished x => $"{x.At:O} {x.Attempt} {x.Result.Outcome}",
         JobEvent.AttemptPlanned x => $"{x.At:O} {x.Execution} {x.Attempt}",

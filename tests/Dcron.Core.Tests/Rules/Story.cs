@@ -33,13 +33,13 @@ internal sealed class Story
     public List<JobEvent> Events { get; } = [];
 
     /// <summary>Jobs that depend on this job.</summary>
-    public ImmutableArray<JobId> Followers { get; init; } = [];
+    public ImmutableArray<JobId> Dependents { get; init; } = [];
 
     public IEnumerable<JobEvent.ExecutionPlanned> Planned => Events.OfType<JobEvent.ExecutionPlanned>();
 
     public IEnumerable<JobEvent.DueTimesSkipped> Skips => Events.OfType<JobEvent.DueTimesSkipped>();
 
-    public IEnumerable<JobEvent.ExecutionEnded> Ends => Events.OfType<JobEvent.ExecutionEnded>();
+    public IEnumerable<JobEvent.ExecutionEnded> EndedExecutions => Events.OfType<JobEvent.ExecutionEnded>();
 
     public static NodeInfo Node(string name, long incarnation, params (string Key, string Value)[] tags) =>
         new(name, new Incarnation(incarnation), tags.ToImmutableSortedDictionary(t => t.Key, t => t.Value));
@@ -51,10 +51,10 @@ internal sealed class Story
         Work = new ShellWork { Command = "true" },
     };
 
-    public static Story Of(JobDefinition definition)
+    public static Story Create(JobDefinition definition)
     {
         var story = new Story();
-        story.Ask(new JobCommand.Put(definition));
+        story.Send(new JobCommand.Put(definition));
         return story;
     }
 
@@ -66,10 +66,10 @@ internal sealed class Story
     }
 
     /// <summary>Creates the definition of a job that depends on the given upstream jobs.</summary>
-    public static JobDefinition After(AfterOn on, AfterJoin join, params string[] parents) =>
+    public static JobDefinition DependentJob(AfterOn on, AfterJoin join, params string[] parents) =>
         Definition("@manually") with { Schedule = new AfterSchedule([.. parents.Select(JobId.Of)], on, join) };
 
-    public static Story Of(string schedule) => Of(Definition(schedule));
+    public static Story Create(string schedule) => Create(Definition(schedule));
 
     public Story At(double seconds)
     {
@@ -77,90 +77,90 @@ internal sealed class Story
         return this;
     }
 
-    public JobReply Ask(JobCommand command)
+    public JobReply Send(JobCommand command)
     {
         var decision = JobDecisions.Decide(State, command, Context);
-        Take(decision);
+        ApplyDecision(decision);
         return decision.Reply!;
     }
 
-    public void Put(JobDefinition definition) => Ask(new JobCommand.Put(definition));
+    public void Put(JobDefinition definition) => Send(new JobCommand.Put(definition));
 
-    public void Pause() => Ask(new JobCommand.Pause(JobId.Of("j"), ""));
+    public void Pause() => Send(new JobCommand.Pause(JobId.Of("j"), ""));
 
-    public void Resume() => Ask(new JobCommand.Resume(JobId.Of("j")));
+    public void Resume() => Send(new JobCommand.Resume(JobId.Of("j")));
 
-    public void Delete() => Ask(new JobCommand.Delete(JobId.Of("j")));
+    public void Delete() => Send(new JobCommand.Delete(JobId.Of("j")));
 
-    public JobReply Run(string suffix) => Ask(new JobCommand.Run(JobId.Of("j"), suffix));
+    public JobReply Run(string suffix) => Send(new JobCommand.Run(JobId.Of("j"), suffix));
 
     /// <summary>Plans at the current time, as the scheduler does after every change to a job.</summary>
     public Story Plan()
     {
-        Rule(_ => { });
+        ApplyRule(_ => { });
         return this;
     }
 
-    public void StartCluster(TimeSpan doubtGrace) => Take(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
+    public void StartCluster(TimeSpan doubtGrace) => ApplyDecision(JobDecisions.ClusterStarted(Job, Context, doubtGrace));
 
     /// <summary>Plans an execution directly, without the schedule or the checks of a manual run.</summary>
-    public void Fires(string suffix)
+    public void InjectExecution(string suffix)
     {
         var e = new JobEvent.ExecutionPlanned(Job.Name, Now, new ExecutionId(Job.Name, Now, suffix), Trigger.Manual, [new PlannedAttempt(Nodes[0].Name, Nodes[0].Incarnation, 1, Now)]);
         Events.Add(e);
         State = JobState.Apply(State, e);
     }
 
-    public void Starts(AttemptId id) => started.Add(id);
+    public void MarkStarted(AttemptId id) => started.Add(id);
 
-    public void Finishes(AttemptId id, Outcome outcome) => EndsAs(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
+    public void Finish(AttemptId id, Outcome outcome) => FinishWith(id, new AttemptResult(outcome, null, $"it was {outcome}", Now.AddMilliseconds(-10), Now));
 
-    public void EndsAs(AttemptId id, AttemptResult result) => Rule(d => Results.Finish(d, id, result));
+    public void FinishWith(AttemptId id, AttemptResult result) => ApplyRule(d => Results.Finish(d, id, result));
 
-    public void Disarms(AttemptId id) => Rule(d => Results.Disarmed(d, id));
+    public void ConfirmDisarmed(AttemptId id) => ApplyRule(d => Results.HandleDisarmed(d, id));
 
-    public void Refuses(AttemptId id) => Rule(d => Results.RevocationRefused(d, id));
+    public void RefuseRevocation(AttemptId id) => ApplyRule(d => Results.HandleRevocationRefused(d, id));
 
     /// <summary>Confirms every pending revocation, as the executors would.</summary>
-    public void DisarmsAll()
+    public void DisarmAll()
     {
-        foreach (var id in Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList()) Disarms(id);
+        foreach (var id in Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList()) ConfirmDisarmed(id);
     }
 
-    public void Hears(string parent, double dueSeconds, Outcome outcome = Outcome.Succeeded, long number = 1, string suffix = "") => Rule(d => Joins.Hear(
+    public void ReceiveUpstreamResult(string parent, double dueSeconds, Outcome outcome = Outcome.Succeeded, long number = 1, string suffix = "") => ApplyRule(d => Joins.ApplyParentResults(
         d, JobId.Of(parent), 7, [new UndeliveredEnd(number, Noon.AddSeconds(dueSeconds), suffix, outcome, Now, [JobId.Of("j")])]));
 
-    public void Tells(string follower, long number) => Take(Joins.Told(Job, Context, JobId.Of(follower), number));
+    public void AcknowledgeDelivery(string dependent, long number) => ApplyDecision(Joins.RecordDelivery(Job, Context, JobId.Of(dependent), number));
 
-    public void Leaves(string node)
+    public void RemoveNode(string node)
     {
         var gone = Nodes.Single(n => n.Name == node);
         Nodes.Remove(gone);
-        Rule(d => Results.NodeGone(d, gone.Incarnation, stoppedBy: null, Doubt.Expired));
+        ApplyRule(d => Results.HandleNodeGone(d, gone.Incarnation, stoppedBy: null, InDoubtPolicy.Expired));
     }
 
     /// <summary>The node stays alive but gets no new attempts.</summary>
-    public void Drains(string node)
+    public void DrainNode(string node)
     {
         var drained = Nodes.Single(n => n.Name == node);
         Nodes.Remove(drained);
-        Rule(d => Results.NodeLeaving(d, drained.Incarnation));
+        ApplyRule(d => Results.HandleNodeLeaving(d, drained.Incarnation));
     }
 
-    public AttemptId First(double dueSeconds, string node = "a") => new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
+    public AttemptId FirstAttempt(double dueSeconds, string node = "a") => new(ExecutionId.Scheduled(JobId.Of("j"), Noon.AddSeconds(dueSeconds)), node, 1);
 
     /// <summary>Due times of the open executions, in seconds after noon.</summary>
-    public double[] OpenDues => [.. Job.Open.Select(o => Seconds(o.Due)).Order()];
+    public double[] OpenDueTimes => [.. Job.Open.Select(o => Seconds(o.Due)).Order()];
 
     public static double Seconds(DateTimeOffset at) => (at - Noon).TotalSeconds;
 
     public CalendarCatalogue Calendars { get; private set; } = CalendarCatalogue.Empty;
 
     /// <summary>Replaces all calendars and notifies the job, as the scheduler does.</summary>
-    public Story Know(params CalendarDefinition[] calendars)
+    public Story SetCalendars(params CalendarDefinition[] calendars)
     {
-        Calendars = CalendarCatalogue.Of(Calendars.Version + 1, calendars);
-        if (State is not null) Take(JobDecisions.CalendarsChanged(State, Context));
+        Calendars = CalendarCatalogue.Create(Calendars.Version + 1, calendars);
+        if (State is not null) ApplyDecision(JobDecisions.CalendarsChanged(State, Context));
         return this;
     }
 
@@ -173,13 +173,13 @@ internal sealed class Story
     public PauseRules Rules { get; private set; } = PauseRules.None;
 
     /// <summary>Replaces the pause rules and applies them to the job.</summary>
-    public void Follow(PauseRules rules)
+    public void SetPauseRules(PauseRules rules)
     {
         Rules = rules;
-        Rule(d => Pauses.Follow(d));
+        ApplyRule(d => Pauses.ApplyPauseRules(d));
     }
 
-    public DateTimeOffset? WakeAt => Planning.WakeAt(Job, Job.NextDue, Context);
+    public DateTimeOffset? WakeAt => Planning.GetWakeTime(Job, Job.NextDue, Context);
 
     public PlanningContext PlanningContext => Context;
 
@@ -192,18 +192,18 @@ internal sealed class Story
         Rollback = Rollback,
         Runaway = Runaway,
         Slots = Slots,
-        Followers = Followers.IsEmpty ? ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Of("j"), Followers),
+        Dependents = Dependents.IsEmpty ? ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty : ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(JobId.Of("j"), Dependents),
     };
 
-    private void Rule(Action<Decision> rule)
+    private void ApplyRule(Action<Decision> rule)
     {
         var decision = new Decision(State, Context);
         rule(decision);
         Planning.Plan(decision);
-        Take(decision);
+        ApplyDecision(decision);
     }
 
-    private void Take(Decision decision)
+    private void ApplyDecision(Decision decision)
     {
         Events.AddRange(decision.Events);
         State = decision.State;

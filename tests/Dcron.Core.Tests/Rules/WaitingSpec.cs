@@ -18,10 +18,10 @@ public sealed class WaitingSpec
         story.Put(Story.Definition("@every 1h") with { Target = Eu });
 
         Assert.Empty(story.At(3599).Plan().Job.Open);
-        Assert.Equal([3600.0], story.At(3600).Plan().OpenDues);
+        Assert.Equal([3600.0], story.At(3600).Plan().OpenDueTimes);
         Assert.Equal(Story.Noon.AddSeconds(3601), story.WakeAt);
-        Assert.Empty(story.At(3600 + 599.9).Plan().Ends);
-        var end = Assert.Single(story.At(3600 + 600).Plan().Ends);
+        Assert.Empty(story.At(3600 + 599.9).Plan().EndedExecutions);
+        var end = Assert.Single(story.At(3600 + 600).Plan().EndedExecutions);
 
         Assert.Equal((Outcome.Skipped, "no eligible node: none of 1 executors has dc=eu"), (end.Outcome, end.Reason));
     }
@@ -32,10 +32,10 @@ public sealed class WaitingSpec
         var story = new Story { Slots = new SlotState(new SlotLimits(0, [(new JobLabel("pool", "x"), 1)])) };
         var job = Story.Definition("@every 5s");
         story.Put(job);
-        Assert.Equal([5.0, 10, 15], story.OpenDues);
+        Assert.Equal([5.0, 10, 15], story.OpenDueTimes);
 
         story.Put(job with { Labels = job.Labels.Add("pool", "x"), Timeout = TimeSpan.FromSeconds(9) });
-        story.DisarmsAll();
+        story.DisarmAll();
 
         Assert.All(story.Job.Open.SelectMany(o => o.Attempts), a => Assert.Equal(AttemptPhase.Unplaced, a.Phase));
     }
@@ -49,7 +49,7 @@ public sealed class WaitingSpec
         story.Nodes.Add(Story.Node("a", 1, ("dc", "eu")));
         story.At(301).Plan();
 
-        Assert.Equal([60.0, 120, 180, 240, 300], story.OpenDues);
+        Assert.Equal([60.0, 120, 180, 240, 300], story.OpenDueTimes);
         Assert.All(story.Job.Open, o => Assert.Equal(("a", AttemptPhase.Armed), (o.Attempts.Single().Id.Node, o.Attempts.Single().Phase)));
         Assert.Empty(story.Skips);
     }
@@ -83,10 +83,10 @@ public sealed class WaitingSpec
         story.Put(Story.Definition("@every 1h") with { Target = Eu });
         story.Pause();
         story.At(3600 + 900).Resume();
-        Assert.Equal([3600.0], story.OpenDues);
+        Assert.Equal([3600.0], story.OpenDueTimes);
 
-        Assert.Empty(story.At(3600 + 900 + 599).Plan().Ends);
-        Assert.Single(story.At(3600 + 900 + 600).Plan().Ends);
+        Assert.Empty(story.At(3600 + 900 + 599).Plan().EndedExecutions);
+        Assert.Single(story.At(3600 + 900 + 600).Plan().EndedExecutions);
     }
 
     [Fact]
@@ -110,7 +110,7 @@ public sealed class WaitingSpec
         story.At(61).Pause();
 
         Assert.Empty(story.Job.Open);
-        Assert.Equal((Outcome.Cancelled, "the job was paused before it started"), (story.Ends.Single().Outcome, story.Ends.Single().Reason));
+        Assert.Equal((Outcome.Cancelled, "the job was paused before it started"), (story.EndedExecutions.Single().Outcome, story.EndedExecutions.Single().Reason));
     }
 
     [Fact]
@@ -132,7 +132,7 @@ public sealed class WaitingSpec
 
         Assert.Equal(
             "no eligible node: none of 3 executors has dc=eu and disk=ssd; nearest: b (lacks disk=ssd), c (lacks dc=eu)",
-            Targeting.WhyNone(target, nodes));
-        Assert.EndsWith("and 7 more", Targeting.WhyNone(target, [.. Enumerable.Range(0, 10).Select(i => Story.Node($"n{i}", i, ("dc", "eu")))]), StringComparison.Ordinal);
+            Targeting.WhyNoEligibleNode(target, nodes));
+        Assert.EndsWith("and 7 more", Targeting.WhyNoEligibleNode(target, [.. Enumerable.Range(0, 10).Select(i => Story.Node($"n{i}", i, ("dc", "eu")))]), StringComparison.Ordinal);
     }
 }

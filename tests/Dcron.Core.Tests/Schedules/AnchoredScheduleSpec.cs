@@ -58,7 +58,7 @@ public sealed class AnchoredScheduleSpec
     [InlineData("@every 2w from 2027-01-08", "every 14 days from 8 January 2027 at 00:00")]
     [InlineData("@every 90m from 2027-01-08T05:00:30Z", "every 90 minutes from 8 January 2027 at 06:00:30")]
     public void Is_described_in_its_own_time_zone(string text, string words) =>
-        Assert.Equal((words, Berlin), (ScheduleWords.Of(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin))));
+        Assert.Equal((words, Berlin), (ScheduleWords.Describe(Parse(text, Berlin)), ScheduleWords.ZoneOf(Parse(text, Berlin))));
 
     private static Schedule Parse(string text, string? zone) => ScheduleParser.Parse(text, zone, JobId.Of("a"));
 }

@@ -25,7 +25,7 @@ public sealed class CronPropertiesSpec
                 var until = after.AddDays(3);
                 var expected = DueTimesByBruteForce.Find(sample.Matches, sample.Repeats, change.Zone, after, until, TimeSpan.FromMinutes(1));
                 if (!TryParse(sample.Text, change.ZoneId, out var schedule)) Assert.Empty(expected);
-                else Assert.Equal(expected, Chain(schedule!, after, until));
+                else Assert.Equal(expected, GetDueTimes(schedule!, after, until));
             },
             iter: 500);
     }
@@ -88,7 +88,7 @@ public sealed class CronPropertiesSpec
 
     private static bool TryParse(string text, string zone, out Schedule? schedule) => ScheduleParser.TryParse(text, zone, Backup, out schedule, out _);
 
-    private static List<DateTime> Chain(Schedule schedule, DateTime after, DateTime until)
+    private static List<DateTime> GetDueTimes(Schedule schedule, DateTime after, DateTime until)
     {
         var due = new List<DateTime>();
         for (var next = schedule.Next(new DateTimeOffset(after)); next?.UtcDateTime <= until; next = schedule.Next(next.Value)) due.Add(next.Value.UtcDateTime);

@@ -21,19 +21,19 @@ internal sealed record CronSample(CronSample.FieldSample[] Fields)
 
     // Day and month fields are mostly wildcards, so that there are due times near the clock change.
     public static readonly Gen<CronSample> Any = Gen.Select(
-        FieldOf(0, stars: 1), FieldOf(1, stars: 2), FieldOf(2, stars: 20), FieldOf(3, stars: 40), FieldOf(4, stars: 20),
+        GenerateField(0, stars: 1), GenerateField(1, stars: 2), GenerateField(2, stars: 20), GenerateField(3, stars: 40), GenerateField(4, stars: 20),
         (minute, hour, day, month, weekday) => new CronSample([minute, hour, day, month, weekday]));
 
     public override string ToString() => Text;
 
     public static Gen<T> OneOf<T>(params T[] values) => Gen.Int[0, values.Length - 1].Select(i => values[i]);
 
-    private static Gen<FieldSample> FieldOf(int index, int stars)
+    private static Gen<FieldSample> GenerateField(int index, int stars)
     {
         var (low, high) = Bounds[index];
         var star = Gen.Const(new FieldSample("*", [.. Enumerable.Range(low, high - low + 1)], true));
-        var one = Gen.Int[low, high].Select(value => new FieldSample(Write(value), [value], false));
-        var list = Gen.Int[low, high].HashSet[2, 4].Select(values => new FieldSample(string.Join(',', values.Select(Write)), values, false));
+        var one = Gen.Int[low, high].Select(value => new FieldSample(Format(value), [value], false));
+        var list = Gen.Int[low, high].HashSet[2, 4].Select(values => new FieldSample(string.Join(',', values.Select(Format)), values, false));
         var range = Gen.Select(Gen.Int[low, high], Gen.Int[low, high], (a, b) => (From: Math.Min(a, b), To: Math.Max(a, b)))
             .Select(r => new FieldSample($"{r.From}-{r.To}", [.. Enumerable.Range(r.From, r.To - r.From + 1)], true));
         var step = Gen.Select(Gen.Int[low, high], Gen.Int[1, high], (from, by) => new FieldSample($"{from}-{high}/{by}", Steps(from, high, by), true));
@@ -43,5 +43,5 @@ internal sealed record CronSample(CronSample.FieldSample[] Fields)
 
     private static HashSet<int> Steps(int from, int to, int by) => [.. Enumerable.Range(0, ((to - from) / by) + 1).Select(i => from + (i * by))];
 
-    private static string Write(int value) => value.ToString(CultureInfo.InvariantCulture);
+    private static string Format(int value) => value.ToString(CultureInfo.InvariantCulture);
 }

@@ -74,9 +74,9 @@ public sealed class CrontabMergeSpec
         var copy = original with { Name = JobId.Of("b") };
         var lineOfCopy = CrontabReader.Read("# dcron: name=b\n@daily date", new CrontabOptions()).Jobs[0];
 
-        Assert.Equal("web1:/etc/crontab", ImportRecord.SourceOf(CrontabMerge.Apply(Line("@hourly date"), original)));
-        Assert.Null(ImportRecord.SourceOf(copy));
-        Assert.Null(ImportRecord.SourceOf(CrontabMerge.Apply(lineOfCopy, copy)));
+        Assert.Equal("web1:/etc/crontab", ImportRecord.FindSource(CrontabMerge.Apply(Line("@hourly date"), original)));
+        Assert.Null(ImportRecord.FindSource(copy));
+        Assert.Null(ImportRecord.FindSource(CrontabMerge.Apply(lineOfCopy, copy)));
     }
 
     [Theory]
@@ -88,7 +88,7 @@ public sealed class CrontabMergeSpec
         var job = CrontabMerge.Apply(Line("@daily date"), null, "app");
         job = job with { Foreign = job.Foreign.SetItem("crontab", record) };
 
-        Assert.Null(ImportRecord.SourceOf(job));
+        Assert.Null(ImportRecord.FindSource(job));
         Assert.Equal("@hourly", CrontabMerge.Apply(Line("@hourly date"), job).Schedule.Text);
     }
 

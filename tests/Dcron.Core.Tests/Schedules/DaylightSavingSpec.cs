@@ -19,7 +19,7 @@ public sealed class DaylightSavingSpec
     [Fact]
     public void Due_times_around_clock_changes_match_the_golden_file()
     {
-        var table = Table();
+        var table = BuildTable();
         var path = GoldenPath();
         if (Environment.GetEnvironmentVariable("DCRON_GOLDEN") == "write") File.WriteAllText(path, table);
 
@@ -41,7 +41,7 @@ public sealed class DaylightSavingSpec
             var cron = PlainCron.Read(expression);
             var (from, until) = Window(moment);
             var expected = DueTimesByBruteForce.Find(cron.Matches, cron.Repeats, moment.Zone, from, until, TimeSpan.FromSeconds(15));
-            Assert.Equal(expected, Due(expression, moment).Select(due => due.UtcDateTime));
+            Assert.Equal(expected, GetDueTimes(expression, moment).Select(due => due.UtcDateTime));
         }
     }
 
@@ -62,7 +62,7 @@ public sealed class DaylightSavingSpec
         return data;
     }
 
-    private static string Table()
+    private static string BuildTable()
     {
         var text = new StringBuilder();
         text.Append("# Due times from two hours before to three hours after a change of clocks, as the wall clock shows them, with the offset.\n");
@@ -72,13 +72,13 @@ public sealed class DaylightSavingSpec
         {
             text.Append(CultureInfo.InvariantCulture, $"\n{change}: {change.Note}\n");
             foreach (var expression in Expressions)
-                text.Append(CultureInfo.InvariantCulture, $"  {expression,-15} {string.Join("  ", Due(expression, change).Select(due => Show(due, change.Zone)).DefaultIfEmpty("-"))}\n");
+                text.Append(CultureInfo.InvariantCulture, $"  {expression,-15} {string.Join("  ", GetDueTimes(expression, change).Select(due => FormatLocalTime(due, change.Zone)).DefaultIfEmpty("-"))}\n");
         }
 
         return text.ToString();
     }
 
-    private static IEnumerable<DateTimeOffset> Due(string expression, ClockChange change)
+    private static IEnumerable<DateTimeOffset> GetDueTimes(string expression, ClockChange change)
     {
         var schedule = ScheduleParser.Parse(expression, change.ZoneId, JobId.Of("backup"));
         var (from, until) = Window(change);
@@ -87,7 +87,7 @@ public sealed class DaylightSavingSpec
 
     private static (DateTime From, DateTime Until) Window(ClockChange change) => (change.At.AddHours(-2).AddSeconds(-1), change.At.AddHours(3));
 
-    private static string Show(DateTimeOffset due, TimeZoneInfo zone)
+    private static string FormatLocalTime(DateTimeOffset due, TimeZoneInfo zone)
     {
         var local = due.ToOffset(zone.GetUtcOffset(due.UtcDateTime));
         return local.ToString(local.Second == 0 ? "ddd HH:mmzzz" : "ddd HH:mm:sszzz", CultureInfo.InvariantCulture);

@@ -28,19 +28,19 @@ public sealed partial class DialectsSpec
     [InlineData("5 0 6 L 3 MON", "both day fields", "on the last day of March, if it is a Monday, at 06:00:05", "5 0 6 L 3 * | 5 0 6 * 3 MON")]
     public void An_accepted_expression_keeps_its_meaning_and_gets_a_warning(string text, string dialect, string meaning, string translation)
     {
-        var warning = Assert.Single(JobWarnings.Of(Target.AnyOneNode, Parse(text), [], _ => true));
+        var warning = Assert.Single(JobWarnings.Collect(Target.AnyOneNode, Parse(text), [], _ => true));
 
         Assert.StartsWith($"schedule: '{text}' ", warning, StringComparison.Ordinal);
         Assert.Contains(dialect, warning, StringComparison.Ordinal);
         Assert.Contains($"so it runs {meaning}. ", warning, StringComparison.Ordinal);
         Assert.Contains($"write '{translation}'", warning, StringComparison.Ordinal);
-        Assert.Empty(ScheduleWarnings.Of(Parse(translation)));
+        Assert.Empty(ScheduleWarnings.Collect(Parse(translation)));
         Assert.Equal(DueTimes(Parse(text.Replace('?', '*')).Next, 50), DueTimes(Parse(text).Next, 50));
     }
 
     [Fact]
     public void Each_part_of_a_union_gets_its_own_warning() =>
-        Assert.Equal(2, ScheduleWarnings.Of(Parse("0 12 * * ? * | @daily | 0 6 1 * 2")).Length);
+        Assert.Equal(2, ScheduleWarnings.Collect(Parse("0 12 * * ? * | @daily | 0 6 1 * 2")).Length);
 
     [Theory]
     [InlineData("0 9 * * 1-5")]
@@ -63,7 +63,7 @@ public sealed partial class DialectsSpec
     [InlineData("H H(0-7) * * H")]
     [InlineData("@weekly")]
     [InlineData("@every 2w from 2027-01-08 06:00")]
-    public void An_unambiguous_schedule_gets_no_warning(string text) => Assert.Empty(ScheduleWarnings.Of(Parse(text)));
+    public void An_unambiguous_schedule_gets_no_warning(string text) => Assert.Empty(ScheduleWarnings.Collect(Parse(text)));
 
     [Fact]
     public void An_imported_crontab_gets_no_warning()
@@ -71,7 +71,7 @@ public sealed partial class DialectsSpec
         var jobs = CrontabReader.Read("0 4 13 * 5 a\n0 4 */2 * 5 b\n0 4 1 * */2 c\n0 0 30 2 1 d\n0 4 ~ * ~ e\n", new CrontabOptions()).Jobs.ToList();
 
         Assert.Equal(5, jobs.Count);
-        Assert.All(jobs, job => Assert.Empty(ScheduleWarnings.Of(job.Definition.Schedule)));
+        Assert.All(jobs, job => Assert.Empty(ScheduleWarnings.Collect(job.Definition.Schedule)));
     }
 
     // The expected due times of the systemd rows are those of 'systemd-analyze calendar'.
@@ -110,20 +110,20 @@ public sealed partial class DialectsSpec
     [InlineData("2028..2029-01,07-1/10", "systemd", "2028-01-01 00:00:00", "2028-01-11 00:00:00")]
     public void An_error_names_the_dialect_and_suggests_an_equivalent_schedule(string text, string dialect, string first, string? second)
     {
-        var message = ErrorOf(text);
+        var message = GetParseError(text);
 
         Assert.Contains(dialect, message[(text.Length + 2)..], StringComparison.Ordinal);
-        Assert.Equal(second is null ? [first] : [first, second], DueTimes(Follow(message).NextDue, 2).Select(due => due.ToString("yyyy-MM-dd HH:mm:ss")));
+        Assert.Equal(second is null ? [first] : [first, second], DueTimes(JobFromAdvice(message).NextDue, 2).Select(due => due.ToString("yyyy-MM-dd HH:mm:ss")));
     }
 
     [Theory]
     [InlineData("0 0 0 1 1 ? 2029", "with startsAt: 2028-12-31T23:00:00Z and expiresAt: 2029-12-31T23:00:00Z")]
     [InlineData("at(2027-01-08T06:00:00)", "write '@at 2027-01-08T05:00:00Z'")]
     public void A_translated_year_or_time_is_in_the_zone_of_the_job(string text, string advice) =>
-        Assert.Contains(advice, ErrorOf(text, "Europe/Berlin"), StringComparison.Ordinal);
+        Assert.Contains(advice, GetParseError(text, "Europe/Berlin"), StringComparison.Ordinal);
 
     [Fact]
-    public void A_rate_translation_warns_that_the_start_differs() => Assert.Contains("The start differs", ErrorOf("rate(7 days)"), StringComparison.Ordinal);
+    public void A_rate_translation_warns_that_the_start_differs() => Assert.Contains("The start differs", GetParseError("rate(7 days)"), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("0 0 0 1 1 ? 2027,2029", "not to '2027,2029'")]
@@ -138,7 +138,7 @@ public sealed partial class DialectsSpec
     [InlineData("CRON_TZ=Europe/Berlim 0 3 * * *", "did you mean Europe/Berlin?")]
     public void An_error_says_why_there_is_no_translation(string text, string reason)
     {
-        var message = ErrorOf(text);
+        var message = GetParseError(text);
 
         Assert.Contains("has no exact equivalent: ", message, StringComparison.Ordinal);
         Assert.Contains(reason, message, StringComparison.Ordinal);
@@ -155,12 +155,12 @@ public sealed partial class DialectsSpec
         foreach (var (weekday, matches) in QuartzWeekdays())
         {
             var text = string.Format(form, weekday);
-            var message = ScheduleParser.TryParse(text, null, Job, out var schedule, out _) ? ScheduleWarnings.Of(schedule).SingleOrDefault() : ErrorOf(text);
-            var meant = message is null ? schedule! : Follow(message).Schedule;
+            var message = ScheduleParser.TryParse(text, null, Job, out var schedule, out _) ? ScheduleWarnings.Collect(schedule).SingleOrDefault() : GetParseError(text);
+            var meant = message is null ? schedule! : JobFromAdvice(message).Schedule;
 
             var expected = days.Where(matches).ToList();
             Assert.True(expected.SequenceEqual(DueTimes(meant.Next, days.Count).TakeWhile(due => due <= days[^1])), $"{text} became {meant}");
-            Assert.Empty(ScheduleWarnings.Of(meant));
+            Assert.Empty(ScheduleWarnings.Collect(meant));
         }
     }
 
@@ -186,7 +186,7 @@ public sealed partial class DialectsSpec
     }
 
     /// <summary>Builds the job that a user would write by following the advice in the message.</summary>
-    private static JobDefinition Follow(string message)
+    private static JobDefinition JobFromAdvice(string message)
     {
         var fields = Advice().Matches(message).Select(field => $"\"{field.Groups["name"].Value.Replace("write", "schedule")}\":\"{field.Groups["value"]}\"");
         var document = JsonElement.Parse("{\"work\":{\"kind\":\"noop\"}," + string.Join(',', fields) + "}");
@@ -194,7 +194,7 @@ public sealed partial class DialectsSpec
         return job;
     }
 
-    private static string ErrorOf(string text, string? zone = null)
+    private static string GetParseError(string text, string? zone = null)
     {
         Assert.False(ScheduleParser.TryParse(text, zone, Job, out _, out var problems));
         return Assert.Single(problems).Message;

@@ -40,13 +40,13 @@ public sealed class OtherSchedulesSpec
     {
         var schedule = Parse("0 4 13 * * | 0 4 * * 5");
 
-        var due = Chain(schedule, At("2026-02-01T00:00:00Z"), 6);
+        var due = GetDueTimes(schedule, At("2026-02-01T00:00:00Z"), 6);
 
         // Friday 13 February 2026 matches both parts but appears once.
         Assert.Equal(["02-06", "02-13", "02-20", "02-27", "03-06", "03-13"], due.Select(time => time.ToString("MM-dd")));
     }
 
-    private static IEnumerable<DateTimeOffset> Chain(Schedule schedule, DateTimeOffset after, int count)
+    private static IEnumerable<DateTimeOffset> GetDueTimes(Schedule schedule, DateTimeOffset after, int count)
     {
         for (var next = schedule.Next(after); next is not null && count-- > 0; next = schedule.Next(next.Value)) yield return next.Value;
     }

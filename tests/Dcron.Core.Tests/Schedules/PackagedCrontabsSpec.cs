@@ -45,13 +45,13 @@ public sealed class PackagedCrontabsSpec
     [Fact]
     public void The_example_crontab_runs_jobs_within_15_seconds()
     {
-        var import = CrontabReader.Read(File.ReadAllText(Example()), new CrontabOptions());
+        var import = CrontabReader.Read(File.ReadAllText(ExampleCrontabPath()), new CrontabOptions());
 
         Assert.Empty(import.Notes);
         Assert.True(import.Jobs.Length >= 5);
         Assert.True(import.Jobs.Count(job => job.Definition.Schedule.Next(NewYear) <= NewYear.AddSeconds(15)) >= 3);
     }
 
-    private static string Example([CallerFilePath] string here = "") =>
+    private static string ExampleCrontabPath([CallerFilePath] string here = "") =>
         Path.Combine(Path.GetDirectoryName(here)!, "..", "..", "..", "docs", "examples", "crontab");
 }

@@ -60,7 +60,7 @@ public sealed class ScheduleWordsSpec
     [InlineData("@reboot", "when the cluster starts")]
     [InlineData("@at 2026-12-24T18:00:00+01:00", "once, on 24 December 2026 at 17:00:00 UTC")]
     [InlineData("0 4 13 * * | 0 4 * * 5", "on the 13th of the month at 04:00; and on Fridays at 04:00")]
-    public void Describes_a_schedule_in_plain_English(string text, string words) => Assert.Equal(words, ScheduleWords.Of(ScheduleParser.Parse(text, null, Job)));
+    public void Describes_a_schedule_in_plain_English(string text, string words) => Assert.Equal(words, ScheduleWords.Describe(ScheduleParser.Parse(text, null, Job)));
 
     [Theory]
     [InlineData(AfterOn.Success, AfterJoin.All, "after load and clean")]
@@ -68,7 +68,7 @@ public sealed class ScheduleWordsSpec
     [InlineData(AfterOn.Failure, AfterJoin.Any, "after a failure of load or clean")]
     [InlineData(AfterOn.Done, AfterJoin.All, "after load and clean, regardless of outcome")]
     public void Describes_a_dependency_schedule(AfterOn on, AfterJoin join, string words) =>
-        Assert.Equal(words, ScheduleWords.Of(new AfterSchedule([JobId.Of("load"), JobId.Of("clean")], on, join)));
+        Assert.Equal(words, ScheduleWords.Describe(new AfterSchedule([JobId.Of("load"), JobId.Of("clean")], on, join)));
 
     [Fact]
     public void The_description_names_exactly_the_due_weekdays()
@@ -81,12 +81,12 @@ public sealed class ScheduleWordsSpec
         {
             // A stepped range that wraps around from Sunday (7) may never be due, and is described verbatim.
             if (!ScheduleParser.TryParse($"0 0 * * {weekday}", null, Job, out var schedule, out _)) return;
-            var words = ScheduleWords.Of(schedule);
+            var words = ScheduleWords.Describe(schedule);
             if (words.StartsWith("on days ", StringComparison.Ordinal)) return;
             var sunday = new DateTimeOffset(2026, 3, 1, 0, 0, 0, TimeSpan.Zero);
             var due = new List<int>();
             for (var next = schedule.Next(sunday.AddSeconds(-1)); next < sunday.AddDays(7); next = schedule.Next(next.Value)) due.Add((int)next.Value.DayOfWeek);
-            Assert.Equal(ScheduleWords.Of(ScheduleParser.Parse($"0 0 * * {string.Join(',', due)}", null, Job)), words);
+            Assert.Equal(ScheduleWords.Describe(ScheduleParser.Parse($"0 0 * * {string.Join(',', due)}", null, Job)), words);
         });
     }
 
@@ -100,7 +100,7 @@ public sealed class ScheduleWordsSpec
         field.Seeded().Sample(hour =>
         {
             var schedule = ScheduleParser.Parse($"0 {hour} * * *", null, Job);
-            var words = ScheduleWords.Of(schedule);
+            var words = ScheduleWords.Describe(schedule);
             if (!words.StartsWith("every day at ", StringComparison.Ordinal)) return;
             var named = words["every day at ".Length..].Replace(" and ", ", ", StringComparison.Ordinal).Split(", ");
             var midnight = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);

@@ -13,16 +13,16 @@ public sealed class SharedSchedulesSpec
     [Theory]
     [InlineData("H H * * *")]
     [InlineData("~ ~ * * *")]
-    public void Schedules_that_depend_on_the_job_name_are_not_shared(string text) => Assert.NotEqual(First(Read(text, "a")), First(Read(text, "b")));
+    public void Schedules_that_depend_on_the_job_name_are_not_shared(string text) => Assert.NotEqual(FirstDueTime(Read(text, "a")), FirstDueTime(Read(text, "b")));
 
     [Fact]
     public void The_cache_distinguishes_time_zones_and_never_accepts_an_invalid_one()
     {
-        Assert.NotEqual(First(Read("7 3 * * *", "a")), First(Read("7 3 * * *", "a", "Asia/Tokyo")));
+        Assert.NotEqual(FirstDueTime(Read("7 3 * * *", "a")), FirstDueTime(Read("7 3 * * *", "a", "Asia/Tokyo")));
         for (var again = 0; again < 2; again++) Assert.Throws<FormatException>(() => Read("7 3 * * *", "a", "Nowhere/Land"));
     }
 
     private static Schedule Read(string text, string job, string? zone = null) => ScheduleParser.Parse(text, zone, JobId.Of(job));
 
-    private static DateTimeOffset? First(Schedule schedule) => schedule.Next(DateTimeOffset.UnixEpoch);
+    private static DateTimeOffset? FirstDueTime(Schedule schedule) => schedule.Next(DateTimeOffset.UnixEpoch);
 }

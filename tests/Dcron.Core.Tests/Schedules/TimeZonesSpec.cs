@@ -5,11 +5,11 @@ namespace Dcron.Core.Tests.Schedules;
 /// <summary>Compares the time zone data that Dcron bundles for Windows with that of this system.</summary>
 public sealed class TimeZonesSpec
 {
-    private static readonly long From = new DateTime(2025, 1, 1).Ticks;
+    private static readonly long StartTicks = new DateTime(2025, 1, 1).Ticks;
 
     [Fact]
     public void The_bundled_data_covers_every_time_zone() =>
-        Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.CarriedOffsetsOf(id) is null);
+        Assert.DoesNotContain(TimeZones.Ids, id => TimeZones.BundledOffsetsOf(id) is null);
 
     // Future offsets differ for any country that changed its rules between the two database versions.
     [Theory]
@@ -25,10 +25,10 @@ public sealed class TimeZonesSpec
     public void The_bundled_rules_match_the_system_rules(string id)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
-        var (carried, system) = (TimeZones.CarriedOffsetsOf(id)!, TimeZones.SystemOffsetsOf(id)!);
+        var (carried, system) = (TimeZones.BundledOffsetsOf(id)!, TimeZones.SystemOffsetsOf(id)!);
         for (var hour = 0; hour < 10 * 366 * 24; hour++)
         {
-            var at = From + (hour * TimeSpan.TicksPerHour);
+            var at = StartTicks + (hour * TimeSpan.TicksPerHour);
             Assert.True(carried(at) == system(at), $"{id} at {new DateTime(at):u}");
         }
     }
@@ -37,11 +37,11 @@ public sealed class TimeZonesSpec
     [InlineData("W. Europe Standard Time", "Europe/Berlin")]
     [InlineData("GMT Standard Time", "Europe/London")]
     [InlineData("Customized Time", null)]
-    public void Maps_Windows_time_zone_names_to_IANA_names(string windows, string? iana) => Assert.Equal(iana, TimeZones.OfWindows(windows));
+    public void Maps_Windows_time_zone_names_to_IANA_names(string windows, string? iana) => Assert.Equal(iana, TimeZones.WindowsToIana(windows));
 
     [Theory]
     [InlineData("europe/berlin")]
     [InlineData("UTC+03:30")]
     [InlineData("W. Europe Standard Time")]
-    public void Accepts_only_exact_IANA_names(string id) => Assert.Null(TimeZones.CarriedOffsetsOf(id));
+    public void Accepts_only_exact_IANA_names(string id) => Assert.Null(TimeZones.BundledOffsetsOf(id));
 }

@@ -4,10 +4,10 @@ namespace Dcron.Core.Tests.Trust;
 
 public sealed class TokenSpec
 {
-    private static readonly Token One = Token.New(Token.Join, Fingerprints.Of("an authority"u8));
+    private static readonly Token JoinToken = Token.New(Token.Join, Fingerprints.Compute("an authority"u8));
 
     [Fact]
-    public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() => Assert.All([One, Token.New("api", fingerprint: null)], token =>
+    public void Round_trips_as_one_word_with_or_without_a_CA_fingerprint() => Assert.All([JoinToken, Token.New("api", fingerprint: null)], token =>
     {
         Assert.Matches("^dcron_[a-z]+_[0-9A-Za-z]{72}$", token.Text);
         Assert.True(Token.TryParse($" {token.Text}\r\n", out var read, out _));
@@ -17,7 +17,7 @@ public sealed class TokenSpec
     [Fact]
     public void Detects_truncation_or_corruption_at_any_position()
     {
-        var text = One.Text;
+        var text = JoinToken.Text;
         for (var at = Token.Prefix.Length; at < text.Length; at++)
         {
             Assert.False(Token.TryParse(text[..at], out _, out var problem));
@@ -29,8 +29,8 @@ public sealed class TokenSpec
     [Fact]
     public void Matches_only_its_own_hash_and_never_prints_the_secret()
     {
-        Assert.True(One.Matches(One.Hash));
-        Assert.False(Token.New(Token.Join, null).Matches(One.Hash));
-        Assert.DoesNotContain(One.Secret, $"{One} {One.Hash}", StringComparison.Ordinal);
+        Assert.True(JoinToken.Matches(JoinToken.Hash));
+        Assert.False(Token.New(Token.Join, null).Matches(JoinToken.Hash));
+        Assert.DoesNotContain(JoinToken.Secret, $"{JoinToken} {JoinToken.Hash}", StringComparison.Ordinal);
     }
 }

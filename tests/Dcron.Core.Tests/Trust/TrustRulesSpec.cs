@@ -10,46 +10,46 @@ public sealed class TrustRulesSpec
     private static readonly TrustedNode A = new("a", "key a", NodeRoles.All, "a:4053", "a:8080");
     private static readonly TrustedNode B = new("b", "key b", NodeRoles.All, "b:4053", "b:8080");
     private static readonly TrustedNode C = new("c", "key c", ["executor"], "c:4053", "");
-    private static readonly TrustedNode New = C with { Name = "new", Key = "key new" };
-    private static readonly CertificateAuthority Next = CertificateAuthority.Create("Next", Now);
-    private static readonly string NextName = Chains.NameOf(Next.Certificate);
+    private static readonly TrustedNode NewNode = C with { Name = "new", Key = "key new" };
+    private static readonly CertificateAuthority NextCa = CertificateAuthority.Create("Next", Now);
+    private static readonly string NextCaName = Chains.NameOf(NextCa.Certificate);
 
-    private TrustState book = new(new ClusterTrust("c1", 1, "old", [A, B, C]), [new Invitation("id", "hash", ["executor"], Now.AddHours(1))], []);
+    private TrustState state = new(new ClusterTrust("c1", 1, "old", [A, B, C]), [new Invitation("id", "hash", ["executor"], Now.AddHours(1))], []);
     private TrustContext context = new(Now, ["a"], SharesStore: true);
 
     [Fact]
     public void An_invitation_admits_one_key_idempotently_until_it_expires()
     {
-        Assert.Matches("Unknown invitation", Ask(new TrustCommand.Admit("id", "guessed", New, Replace: false)));
-        Assert.Matches("not scheduler", Admit(New with { Roles = NodeRoles.All }));
-        Assert.Null(Admit(New));
-        Assert.Null(Admit(New));
-        Assert.Matches("already joined as new", Admit(New with { Name = "second" }));
-        Assert.Matches("was already used by node new", Admit(New with { Name = "second", Key = "another" }));
+        Assert.Matches("Unknown invitation", Execute(new TrustCommand.Admit("id", "guessed", NewNode, Replace: false)));
+        Assert.Matches("not scheduler", Admit(NewNode with { Roles = NodeRoles.All }));
+        Assert.Null(Admit(NewNode));
+        Assert.Null(Admit(NewNode));
+        Assert.Matches("already joined as new", Admit(NewNode with { Name = "second" }));
+        Assert.Matches("was already used by node new", Admit(NewNode with { Name = "second", Key = "another" }));
         context = context with { Now = Now.AddHours(1) };
-        Assert.Matches("expired at", Admit(New));
-        Assert.Equal([A, B, C, New], book.Cluster.Admitted());
+        Assert.Matches("expired at", Admit(NewNode));
+        Assert.Equal([A, B, C, NewNode], state.Cluster.Admitted());
     }
 
     [Fact]
     public void Replacing_a_node_needs_the_flag_a_non_member_and_invited_roles()
     {
-        Assert.Matches("a current member", Admit(New with { Name = "a" }, replace: true));
-        Assert.Matches("its scheduler role", Admit(New with { Name = "b" }, replace: true));
-        Assert.Matches("--replace", Admit(New with { Name = "c" }));
-        Assert.Null(Admit(New with { Name = "c" }, replace: true));
-        Assert.Equal((New.Key, Now), (book.Cluster.Named("c")!.Key, book.Cluster.WithKey(C.Key)!.RevokedAt!.Value));
+        Assert.Matches("a current member", Admit(NewNode with { Name = "a" }, replace: true));
+        Assert.Matches("its scheduler role", Admit(NewNode with { Name = "b" }, replace: true));
+        Assert.Matches("--replace", Admit(NewNode with { Name = "c" }));
+        Assert.Null(Admit(NewNode with { Name = "c" }, replace: true));
+        Assert.Equal((NewNode.Key, Now), (state.Cluster.FindByName("c")!.Key, state.Cluster.FindByKey(C.Key)!.RevokedAt!.Value));
     }
 
     [Fact]
     public void Neither_an_invitation_nor_a_report_restores_a_revoked_key()
     {
-        Ask(new TrustCommand.Revoke("c"));
+        Execute(new TrustCommand.Revoke("c"));
         Report(C, "old", "old");
 
         Assert.Matches("the revoked node", Admit(C));
-        Assert.Null(book.Cluster.Named("c"));
-        Assert.False(book.Cluster.IsRolling());
+        Assert.Null(state.Cluster.FindByName("c"));
+        Assert.False(state.Cluster.IsRotating());
     }
 
     [Fact]
@@ -57,36 +57,36 @@ public sealed class TrustRulesSpec
     {
         Report(B with { Key = "another" }, "old", "old");
 
-        Assert.Equal([A, B, C], book.Cluster.Admitted());
+        Assert.Equal([A, B, C], state.Cluster.Admitted());
     }
 
     [Fact]
     public void A_CA_rotation_advances_only_when_every_node_has_caught_up()
     {
-        Ask(new TrustCommand.Rotate());
-        Propose(book.Cluster.Version);
-        foreach (var node in new[] { A, B }) Report(node, "old", NextName);
-        Assert.Equal(("old", "c"), (book.Cluster.Signing(), book.Awaited().Single()));
+        Execute(new TrustCommand.Rotate());
+        Propose(state.Cluster.Version);
+        foreach (var node in new[] { A, B }) Report(node, "old", NextCaName);
+        Assert.Equal(("old", "c"), (state.Cluster.GetSigningCertificate(), state.GetNodesBlockingRotation().Single()));
 
-        Report(C, "old", NextName);
-        foreach (var node in new[] { A, C }) Report(node, NextName, NextName);
-        Assert.Equal(("old", true, "b"), (book.Cluster.Authority, book.Cluster.Next!.Signs, book.Awaited().Single()));
+        Report(C, "old", NextCaName);
+        foreach (var node in new[] { A, C }) Report(node, NextCaName, NextCaName);
+        Assert.Equal(("old", true, "b"), (state.Cluster.Authority, state.Cluster.Next!.Signs, state.GetNodesBlockingRotation().Single()));
 
         // The revoked node knows both CA keys, so another rotation must follow.
-        Ask(new TrustCommand.Revoke("b"));
-        Assert.Equal((Pem.Of([Next.Certificate]), true), (book.Cluster.Authority, book.Cluster.WantsAuthority));
-        Assert.Matches("only node", Ask(new TrustCommand.Revoke("a")));
+        Execute(new TrustCommand.Revoke("b"));
+        Assert.Equal((Pem.Export([NextCa.Certificate]), true), (state.Cluster.Authority, state.Cluster.WantsAuthority));
+        Assert.Matches("only node", Execute(new TrustCommand.Revoke("a")));
     }
 
     [Fact]
     public void Ignores_a_proposed_CA_sealed_for_a_since_revoked_node()
     {
-        Ask(new TrustCommand.Rotate());
-        var before = book.Cluster.Version;
-        Ask(new TrustCommand.Revoke("b"));
+        Execute(new TrustCommand.Rotate());
+        var before = state.Cluster.Version;
+        Execute(new TrustCommand.Revoke("b"));
         Propose(before);
 
-        Assert.Null(book.Cluster.Next);
+        Assert.Null(state.Cluster.Next);
     }
 
     [Theory]
@@ -95,33 +95,33 @@ public sealed class TrustRulesSpec
     [InlineData(null, 0)]
     public void Revoking_a_scheduler_node_or_rotating_the_CA_deletes_unused_invitations(string? revoked, int left)
     {
-        Assert.Matches("at most 30 days", Ask(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
-        Ask(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
+        Assert.Matches("at most 30 days", Execute(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
+        Execute(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
 
-        Assert.Equal(left, book.Invitations.Length);
+        Assert.Equal(left, state.Invitations.Length);
     }
 
     [Fact]
     public void Replacing_a_scheduler_node_triggers_a_CA_rotation()
     {
-        Ask(new TrustCommand.Invite("all", "hash", [], TimeSpan.FromHours(1)));
+        Execute(new TrustCommand.Invite("all", "hash", [], TimeSpan.FromHours(1)));
 
-        Assert.Null(Ask(new TrustCommand.Admit("all", "hash", B with { Key = "another" }, Replace: true)));
-        Assert.Equal((true, "all"), (book.Cluster.WantsAuthority, book.Invitations.Single().Id));
+        Assert.Null(Execute(new TrustCommand.Admit("all", "hash", B with { Key = "another" }, Replace: true)));
+        Assert.Equal((true, "all"), (state.Cluster.WantsAuthority, state.Invitations.Single().Id));
     }
 
-    private string? Admit(TrustedNode node, bool replace = false) => Ask(new TrustCommand.Admit("id", "hash", node, replace));
+    private string? Admit(TrustedNode node, bool replace = false) => Execute(new TrustCommand.Admit("id", "hash", node, replace));
 
     private void Propose(long version) =>
-        Ask(new TrustCommand.Propose(new NextAuthority(Pem.Of([Next.Certificate]), ImmutableSortedDictionary<string, string>.Empty, Signs: false), version));
+        Execute(new TrustCommand.Propose(new NextAuthority(Pem.Export([NextCa.Certificate]), ImmutableSortedDictionary<string, string>.Empty, Signs: false), version));
 
-    private void Report(TrustedNode node, string issuer, string trusts) => book = TrustRules.Note(book, node, new(node.Key, "01", issuer, Now, trusts), Now);
+    private void Report(TrustedNode node, string issuer, string trusts) => state = TrustRules.RecordNodeReport(state, node, new(node.Key, "01", issuer, Now, trusts), Now);
 
-    private string? Ask(TrustCommand command)
+    private string? Execute(TrustCommand command)
     {
-        var (next, refusal) = TrustRules.Decide(book, command, context);
-        if (refusal is not null) Assert.Same(book, next);
-        book = next;
+        var (next, refusal) = TrustRules.Decide(state, command, context);
+        if (refusal is not null) Assert.Same(state, next);
+        state = next;
         return refusal;
     }
 }

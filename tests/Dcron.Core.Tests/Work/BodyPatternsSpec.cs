@@ -23,7 +23,7 @@ public sealed class BodyPatternsSpec
         };
         var before = GC.GetAllocatedBytesForCurrentThread();
 
-        var regex = HttpWork.BodyPattern(pattern);
+        var regex = HttpWork.CompileBodyPattern(pattern);
 
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 64 << 20);
         Assert.Equal((true, false), (regex.IsMatch(body), regex.IsMatch(body[..400])));
@@ -36,11 +36,11 @@ public sealed class BodyPatternsSpec
     [InlineData("((a{1000}){1000}){1000}")]
     public void Both_engines_refuse_the_same_constructs(string construct)
     {
-        Assert.Throws<NotSupportedException>(() => HttpWork.BodyPattern(construct));
-        Assert.Throws<NotSupportedException>(() => HttpWork.BodyPattern(Chinese + construct));
+        Assert.Throws<NotSupportedException>(() => HttpWork.CompileBodyPattern(construct));
+        Assert.Throws<NotSupportedException>(() => HttpWork.CompileBodyPattern(Chinese + construct));
     }
 
     [Fact]
     public void An_ordinary_pattern_is_matched_in_linear_time() =>
-        Assert.True(HttpWork.BodyPattern(@"^\{""status"":\s*""(ok|成功)"",\s*""rows"":\s*[1-9]\d*").Options.HasFlag(RegexOptions.NonBacktracking));
+        Assert.True(HttpWork.CompileBodyPattern(@"^\{""status"":\s*""(ok|成功)"",\s*""rows"":\s*[1-9]\d*").Options.HasFlag(RegexOptions.NonBacktracking));
 }

@@ -17,51 +17,51 @@ internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFi
 {
     public const string Password = "hush-of-the-mail";
 
-    private readonly CancellationTokenSource life = new();
-    private readonly string authority = Path.GetTempFileName();
+    private readonly CancellationTokenSource shutdown = new();
+    private readonly string caFile = Path.GetTempFileName();
     private readonly int port = FreePorts.Next();
-    private readonly Task serving;
+    private readonly Task serverTask;
 
     public MailServer()
     {
-        var certificate = Certificate();
-        File.WriteAllText(authority, certificate.ExportCertificatePem());
+        var certificate = CreateCertificate();
+        File.WriteAllText(caFile, certificate.ExportCertificatePem());
         var options = new SmtpServerOptionsBuilder().ServerName("localhost")
             .Endpoint(at => at.Endpoint(new IPEndPoint(IPAddress.Loopback, port)).AuthenticationRequired().Certificate(certificate));
         var parts = new SmtpServer.ComponentModel.ServiceProvider();
         parts.Add((IMessageStore)this);
         parts.Add((IUserAuthenticator)this);
         parts.Add((IMailboxFilter)this);
-        serving = new SmtpServer.SmtpServer(options.Build(), parts).StartAsync(life.Token);
+        serverTask = new SmtpServer.SmtpServer(options.Build(), parts).StartAsync(shutdown.Token);
     }
 
-    public ConcurrentQueue<MimeMessage> Taken { get; } = [];
+    public ConcurrentQueue<MimeMessage> Received { get; } = [];
 
     public int Port => port;
 
     /// <summary>Path of the server's CA certificate.</summary>
-    public string Authority => authority;
+    public string CaFile => caFile;
 
     /// <summary>HOCON settings that point a node at this server.</summary>
     public string Settings => $$"""
         dcron.alerts.smtp {
           host = "127.0.0.1", port = {{port}}, from = "Dcron <dcron@example.org>"
-          user = dcron, password = "{{Password}}", ca-file = "{{authority.Replace('\\', '/')}}"
+          user = dcron, password = "{{Password}}", ca-file = "{{caFile.Replace('\\', '/')}}"
         }
         """;
 
-    public async Task<MimeMessage> ReadAsync(string to, string says)
+    public async Task<MimeMessage> WaitForMailAsync(string to, string bodyText)
     {
-        await Until.TrueAsync($"{to} reads '{says}'", () => Taken.Any(Fits), () => string.Join('\n', Taken.Select(m => m.TextBody)));
-        return Assert.Single(Taken, Fits);
+        await Until.TrueAsync($"{to} reads '{bodyText}'", () => Received.Any(Matches), () => string.Join('\n', Received.Select(m => m.TextBody)));
+        return Assert.Single(Received, Matches);
 
-        bool Fits(MimeMessage mail) => mail.To.Mailboxes.Any(one => one.Address == to) && mail.TextBody!.Contains(says, StringComparison.Ordinal);
+        bool Matches(MimeMessage mail) => mail.To.Mailboxes.Any(one => one.Address == to) && mail.TextBody!.Contains(bodyText, StringComparison.Ordinal);
     }
 
     public async Task<SmtpResponse> SaveAsync(
         ISessionContext context, IMessageTransaction transaction, ReadOnlySequence<byte> buffer, CancellationToken cancellationToken)
     {
-        Taken.Enqueue(await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken));
+        Received.Enqueue(await MimeMessage.LoadAsync(new MemoryStream(buffer.ToArray()), cancellationToken));
         return SmtpResponse.Ok;
     }
 
@@ -75,13 +75,13 @@ internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFi
 
     public async ValueTask DisposeAsync()
     {
-        await life.CancelAsync();
-        await Task.WhenAny(serving);
-        life.Dispose();
-        File.Delete(authority);
+        await shutdown.CancelAsync();
+        await Task.WhenAny(serverTask);
+        shutdown.Dispose();
+        File.Delete(caFile);
     }
 
-    private static X509Certificate2 Certificate()
+    private static X509Certificate2 CreateCertificate()
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var (request, names) = (new CertificateRequest("CN=mail", key, HashAlgorithmName.SHA256), new SubjectAlternativeNameBuilder());

@@ -17,7 +17,7 @@ internal sealed class TestChannel : IDisposable
 
     public TestChannel(params string[] files)
     {
-        using var loading = new Loading().Config("single.conf");
+        using var loading = new TestConfigLoader().WithConfig("single.conf");
         foreach (var (i, text) in files.Index()) loading.WithFile($"{i}.conf", text);
         (settings, http, tokens) = (loading.Load().Alerts, new HttpSender(Clock), new OAuthTokens(Clock));
     }
@@ -31,8 +31,8 @@ internal sealed class TestChannel : IDisposable
         var sender = new AlertSender(settings, http, tokens, Clock, NullLogger<AlertSender>.Instance)
         {
             Cluster = "prod",
-            Site = new Uri("https://example.org/cron"),
-            WriteLetter = (_, _) => throw new NotSupportedException(),
+            PublicUrl = new Uri("https://example.org/cron"),
+            WriteDigest = (_, _) => throw new NotSupportedException(),
         };
         var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now) { Title = AlertWords.Title(alerts, 0) };
         var receipt = await sender.SendAsync(new AlertMessage(delivery, [.. alerts]), default).WaitAsync(Until.Patience, TimeProvider.System);

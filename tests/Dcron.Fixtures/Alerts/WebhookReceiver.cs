@@ -14,23 +14,23 @@ internal sealed class WebhookReceiver : IDisposable
         Address = $"http://127.0.0.1:{FreePorts.Next()}/";
         listener.Prefixes.Add(Address);
         listener.Start();
-        _ = TakeAsync();
+        _ = ReceiveAsync();
     }
 
     public string Address { get; }
 
     /// <summary>Status codes for the next requests. The default is 200.</summary>
-    public ConcurrentQueue<int> Answers { get; } = [];
+    public ConcurrentQueue<int> StatusCodes { get; } = [];
 
     /// <summary>The bodies of accepted requests, each prefixed with its <c>X-From</c> header.</summary>
-    public ConcurrentQueue<string> Taken { get; } = [];
+    public ConcurrentQueue<string> Received { get; } = [];
 
     /// <summary>The headers of the last request.</summary>
     public NameValueCollection Headers { get; private set; } = [];
 
     public void Dispose() => listener.Close();
 
-    private async Task TakeAsync()
+    private async Task ReceiveAsync()
     {
         while (listener.IsListening)
         {
@@ -40,8 +40,8 @@ internal sealed class WebhookReceiver : IDisposable
                 using var reader = new StreamReader(context.Request.InputStream);
                 var text = $"{context.Request.Headers["X-From"]} {await reader.ReadToEndAsync()}";
                 Headers = context.Request.Headers;
-                context.Response.StatusCode = Answers.TryDequeue(out var status) ? status : 200;
-                if (context.Response.StatusCode == 200) Taken.Enqueue(text);
+                context.Response.StatusCode = StatusCodes.TryDequeue(out var status) ? status : 200;
+                if (context.Response.StatusCode == 200) Received.Enqueue(text);
                 context.Response.Close();
             }
             catch (Exception e) when (e is HttpListenerException or ObjectDisposedException or IOException)

@@ -14,20 +14,20 @@ internal sealed class ApiContract
     private const string Id = "https://dcron.test/api";
 
     private static readonly Lock Gate = new();
-    private static ApiContract? known;
+    private static ApiContract? instance;
 
     private static readonly EvaluationOptions Options = new() { OutputFormat = OutputFormat.List, RequireFormatValidation = true };
 
     private readonly JsonObject schemas = [];
-    private readonly ConcurrentDictionary<string, JsonSchema> judges = new();
+    private readonly ConcurrentDictionary<string, JsonSchema> validators = new();
 
     private ApiContract(JsonObject document)
     {
         Document = document;
-        foreach (var (name, schema) in document["components"]!["schemas"]!.AsObject()) schemas[name] = Closed(schema!, used: false);
+        foreach (var (name, schema) in document["components"]!["schemas"]!.AsObject()) schemas[name] = ForbidUnknownProperties(schema!, isWholeValue: false);
         Operations = [.. document["paths"]!.AsObject().SelectMany(path => path.Value!.AsObject().Select(one => new ApiOperation(one.Key.ToUpperInvariant(), path.Key, one.Value!.AsObject())))];
         foreach (var operation in Operations)
-            foreach (var (name, schema) in operation.Schemas()) schemas[name] = Closed(schema, used: true);
+            foreach (var (name, schema) in operation.Schemas()) schemas[name] = ForbidUnknownProperties(schema, isWholeValue: true);
 
         // JSON Schema keeps named schemas under $defs, whereas OpenAPI keeps them under components/schemas.
         var text = new JsonObject { ["$schema"] = "https://json-schema.org/draft/2020-12/schema", ["$id"] = Id, ["$defs"] = schemas }.ToJsonString().Replace("#/components/schemas/", "#/$defs/", StringComparison.Ordinal);
@@ -39,33 +39,33 @@ internal sealed class ApiContract
     public IReadOnlyList<ApiOperation> Operations { get; }
 
     /// <summary>Returns a shared instance, because all hosts have the same document.</summary>
-    public static ApiContract Of(EndpointDataSource endpoints)
+    public static ApiContract ForEndpoints(EndpointDataSource endpoints)
     {
-        lock (Gate) return known ??= new ApiContract(JsonNode.Parse(ApiDocument.Write(endpoints.Endpoints, prefix: ""))!.AsObject());
+        lock (Gate) return instance ??= new ApiContract(JsonNode.Parse(ApiDocument.Write(endpoints.Endpoints, prefix: ""))!.AsObject());
     }
 
     /// <summary>Asserts that the response matches the OpenAPI document.</summary>
-    public void Check(HttpMethod method, string path, Answer answer)
+    public void Check(HttpMethod method, string path, BufferedResponse answer)
     {
         if (Operations.FirstOrDefault(o => o.Method == method.Method && o.Matches(path)) is not { } operation) return;
         var type = answer.ContentType?.Split(';')[0];
         // Kestrel rejects a malformed request with a status code and no body.
         if (type is null && answer.Status >= 400) return;
-        Assert.True(operation.Answers(answer.Status, type), $"{method} {path} answered {answer.Status} as '{type}', which its description does not tell of: {answer.Text}");
-        foreach (var value in Values(type, answer.Text))
-            if (Wrong(operation.SchemaOf(answer.Status, type!), value) is { } wrong) Assert.Fail($"{method} {path} answered {answer.Status} otherwise than described: {wrong}\n{value}");
+        Assert.True(operation.DocumentsResponse(answer.Status, type), $"{method} {path} answered {answer.Status} as '{type}', which its description does not tell of: {answer.Text}");
+        foreach (var value in ParseJsonValues(type, answer.Text))
+            if (Validate(operation.ResponseSchemaName(answer.Status, type!), value) is { } wrong) Assert.Fail($"{method} {path} answered {answer.Status} otherwise than described: {wrong}\n{value}");
     }
 
     /// <summary>Returns the validation errors, or null if the value matches the schema.</summary>
     /// <param name="schema">The name of a component schema or an operation's schema.</param>
-    public string? Wrong(string schema, JsonElement value)
+    public string? Validate(string schema, JsonElement value)
     {
-        var result = judges.GetOrAdd(schema, name => JsonSchema.FromText($$"""{"$ref": "{{Id}}#/$defs/{{name}}"}""")).Evaluate(value, Options);
+        var result = validators.GetOrAdd(schema, name => JsonSchema.FromText($$"""{"$ref": "{{Id}}#/$defs/{{name}}"}""")).Evaluate(value, Options);
         if (result.IsValid) return null;
         return string.Join("; ", (result.Details ?? []).Where(d => d.Errors is { Count: > 0 }).SelectMany(d => d.Errors!.Select(e => $"{d.InstanceLocation}: {e.Value}")).Distinct().Take(8));
     }
 
-    private static IEnumerable<JsonElement> Values(string? type, string text) => type switch
+    private static IEnumerable<JsonElement> ParseJsonValues(string? type, string text) => type switch
     {
         null => [],
         _ when type.EndsWith("json", StringComparison.Ordinal) && type != "application/x-ndjson" => [JsonDocument.Parse(text).RootElement],
@@ -74,7 +74,7 @@ internal sealed class ApiContract
     };
 
     // Applies only where a schema describes a whole value, and not where it is part of an allOf, anyOf or oneOf.
-    private static JsonNode Closed(JsonNode schema, bool used)
+    private static JsonNode ForbidUnknownProperties(JsonNode schema, bool isWholeValue)
     {
         if (schema is not JsonObject from) return schema.DeepClone();
         var to = new JsonObject();
@@ -82,14 +82,14 @@ internal sealed class ApiContract
         {
             to[keyword] = keyword switch
             {
-                "properties" => new JsonObject(value!.AsObject().Select(p => KeyValuePair.Create(p.Key, (JsonNode?)Closed(p.Value!, used: true)))),
-                "items" or "additionalProperties" => Closed(value!, used: true),
-                "allOf" or "anyOf" or "oneOf" => new JsonArray([.. value!.AsArray().Select(part => Closed(part!, used: false))]),
+                "properties" => new JsonObject(value!.AsObject().Select(p => KeyValuePair.Create(p.Key, (JsonNode?)ForbidUnknownProperties(p.Value!, isWholeValue: true)))),
+                "items" or "additionalProperties" => ForbidUnknownProperties(value!, isWholeValue: true),
+                "allOf" or "anyOf" or "oneOf" => new JsonArray([.. value!.AsArray().Select(part => ForbidUnknownProperties(part!, isWholeValue: false))]),
                 _ => value?.DeepClone(),
             };
         }
 
-        if (used && !from.ContainsKey("additionalProperties")) to["unevaluatedProperties"] = false;
+        if (isWholeValue && !from.ContainsKey("additionalProperties")) to["unevaluatedProperties"] = false;
         return to;
     }
 }
@@ -108,18 +108,18 @@ internal sealed record ApiOperation(string Method, string Path, JsonObject Node)
 
     public bool Matches(string path) => this.pattern.IsMatch(path);
 
-    public bool Answers(int status, string? type) => Node["responses"]![status.ToString()] is { } response && (type is null || response["content"]!.AsObject().ContainsKey(type));
+    public bool DocumentsResponse(int status, string? type) => Node["responses"]![status.ToString()] is { } response && (type is null || response["content"]!.AsObject().ContainsKey(type));
 
-    public string SchemaOf(int status, string type) => Named(status.ToString(), type);
+    public string ResponseSchemaName(int status, string type) => SchemaName(status.ToString(), type);
 
-    public string SchemaOfBody(string type) => Named("body", type);
+    public string RequestSchemaName(string type) => SchemaName("body", type);
 
     public IEnumerable<(string Name, JsonNode Schema)> Schemas() =>
-        Node["responses"]!.AsObject().SelectMany(r => (r.Value!["content"]?.AsObject() ?? []).Select(c => (SchemaOf(int.Parse(r.Key), c.Key), c.Value!["schema"]!)))
-            .Concat(Bodies.Select(b => (SchemaOfBody(b.Key), b.Value!["schema"]!)));
+        Node["responses"]!.AsObject().SelectMany(r => (r.Value!["content"]?.AsObject() ?? []).Select(c => (ResponseSchemaName(int.Parse(r.Key), c.Key), c.Value!["schema"]!)))
+            .Concat(Bodies.Select(b => (RequestSchemaName(b.Key), b.Value!["schema"]!)));
 
     public override string ToString() => $"{Method} {Path}";
 
     // The name is part of a URI, so only the letters of the content type are kept.
-    private string Named(string part, string type) => $"{Id}-{part}-{string.Concat(type.Where(char.IsLetter))}";
+    private string SchemaName(string part, string type) => $"{Id}-{part}-{string.Concat(type.Where(char.IsLetter))}";
 }

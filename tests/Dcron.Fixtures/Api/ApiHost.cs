@@ -25,29 +25,29 @@ internal sealed class ApiHost : IAsyncDisposable
     public IServiceProvider Services => this.server.Services;
 
     /// <summary>Every response is validated against this contract.</summary>
-    public ApiContract Contract => ApiContract.Of(Services.GetRequiredService<EndpointDataSource>());
+    public ApiContract Contract => ApiContract.ForEndpoints(Services.GetRequiredService<EndpointDataSource>());
 
     public static async Task<ApiHost> StartAsync(ApiSettings? settings = null, params string[] origins)
     {
         var client = new FakeClient();
-        return new ApiHost(await ApiServer.TakeAsync(client, settings, origins), client);
+        return new ApiHost(await ApiServer.RentAsync(client, settings, origins), client);
     }
 
-    public static async Task<ApiHost> OverAsync(FakeClient client) => new(await ApiServer.TakeAsync(client, settings: null, []), client);
+    public static async Task<ApiHost> StartWithClientAsync(FakeClient client) => new(await ApiServer.RentAsync(client, settings: null, []), client);
 
-    public Task<Answer> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
+    public Task<BufferedResponse> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
 
-    public Task<Answer> PutJobAsync(string name, string json) => SendAsync(HttpMethod.Put, "/api/jobs/" + name, json);
+    public Task<BufferedResponse> PutJobAsync(string name, string json) => SendAsync(HttpMethod.Put, "/api/jobs/" + name, json);
 
-    public Task<Answer> SendAsync(HttpMethod method, string path, string? json = null) =>
+    public Task<BufferedResponse> SendAsync(HttpMethod method, string path, string? json = null) =>
         SendAsync(method, path, json is null ? null : Json(Encoding.UTF8.GetBytes(json)));
 
-    public async Task<Answer> SendAsync(HttpMethod method, string path, HttpContent? content, Action<HttpRequestMessage>? change = null)
+    public async Task<BufferedResponse> SendAsync(HttpMethod method, string path, HttpContent? content, Action<HttpRequestMessage>? change = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = content };
         change?.Invoke(request);
         using var response = await Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead);
-        var answer = await Answer.ReadAsync(response);
+        var answer = await BufferedResponse.ReadAsync(response);
         Contract.Check(method, request.RequestUri!.AbsolutePath, answer);
         return answer;
     }
@@ -67,11 +67,11 @@ internal sealed class ApiHost : IAsyncDisposable
 }
 
 /// <summary>A fully buffered HTTP response.</summary>
-internal sealed record Answer(int Status, string? ContentType, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
+internal sealed record BufferedResponse(int Status, string? ContentType, string Text, HttpResponseHeaders Headers, HttpContentHeaders ContentHeaders)
 {
     public JsonElement Json => JsonDocument.Parse(Text).RootElement;
 
-    public static async Task<Answer> ReadAsync(HttpResponseMessage response) => new(
+    public static async Task<BufferedResponse> ReadAsync(HttpResponseMessage response) => new(
         (int)response.StatusCode,
         response.Content.Headers.ContentType?.ToString(),
         // The event stream never ends, so it is not read.

@@ -29,7 +29,7 @@ internal sealed class ApiServer : IAsyncDisposable
     private static readonly ConcurrentBag<ApiServer> Idle = [];
 
     private readonly WebApplication app;
-    private readonly ServiceDescriptor[] framework;
+    private readonly ServiceDescriptor[] frameworkServices;
     private readonly ApiSettings? settings;
     private readonly string[] origins;
 
@@ -39,7 +39,7 @@ internal sealed class ApiServer : IAsyncDisposable
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();
-        this.framework = [.. builder.Services];
+        this.frameworkServices = [.. builder.Services];
         AddApi(builder.Services, new FakeClient());
         this.app = builder.Build();
         Services = this.app.Services;
@@ -58,9 +58,9 @@ internal sealed class ApiServer : IAsyncDisposable
     public IServiceProvider Services { get; private set; }
 
     /// <summary>Returns a server for the exclusive use of one test.</summary>
-    public static async Task<ApiServer> TakeAsync(FakeClient client, ApiSettings? settings, string[] origins)
+    public static async Task<ApiServer> RentAsync(FakeClient client, ApiSettings? settings, string[] origins)
     {
-        var server = IsUsual(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
+        var server = IsReusable(settings, origins) && Idle.TryTake(out var idle) ? idle : await StartAsync(settings, origins);
         server.Services = server.ServicesFor(client);
         return server;
     }
@@ -69,12 +69,12 @@ internal sealed class ApiServer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await ((ServiceProvider)Services).DisposeAsync();
-        if (IsUsual(this.settings, this.origins)) Idle.Add(this);
+        if (IsReusable(this.settings, this.origins)) Idle.Add(this);
         else await this.app.DisposeAsync();
     }
 
     // A server with custom settings serves only one test.
-    private static bool IsUsual(ApiSettings? settings, string[] origins) => settings is null && origins.Length == 0;
+    private static bool IsReusable(ApiSettings? settings, string[] origins) => settings is null && origins.Length == 0;
 
     private static async Task<ApiServer> StartAsync(ApiSettings? settings, string[] origins)
     {
@@ -86,7 +86,7 @@ internal sealed class ApiServer : IAsyncDisposable
     private ServiceProvider ServicesFor(FakeClient client)
     {
         IServiceCollection services = new ServiceCollection();
-        foreach (var service in this.framework) services.Add(service);
+        foreach (var service in this.frameworkServices) services.Add(service);
         AddApi(services, client);
         return services
             .AddSingleton(this.app.Services.GetRequiredService<EndpointDataSource>())
@@ -103,7 +103,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddSingleton(new TokenFactory(() => null))
         .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
-        .AddSingleton(new StoreHealth(() => EtcdStatus.Of(client.Store)))
+        .AddSingleton(new StoreHealth(() => EtcdStatus.FromHealth(client.Store)))
         .AddTransient(_ => client.Formats!)
         .AddSingleton<IAudit, FakeAudit>()
         .AddSingleton<IAlertClient, FakeAlerts>()

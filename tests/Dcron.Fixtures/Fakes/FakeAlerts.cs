@@ -10,7 +10,7 @@ internal sealed class FakeAlerts : IAlertClient
     private static readonly AlertPolicy Policy =
         new([new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }], default, default, default, 1);
 
-    private readonly AlertState book = new("fake");
+    private readonly AlertState state = new("fake");
 
     public FakeAlerts()
     {
@@ -21,26 +21,26 @@ internal sealed class FakeAlerts : IAlertClient
             Alerts = [failed[0] with { Downstream = ["db-job"] }, failed[1]],
             Silences = [new Silence("3f9a1c7e52d0", FakeClient.Now, FakeClient.Now.AddHours(2), "ada", "migration") { Jobs = ["legacy-*"] }],
         };
-        book.Apply(Routing.Route(book, found, Policy, FakeClient.Now));
+        state.Apply(Routing.Route(state, found, Policy, FakeClient.Now));
     }
 
     public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question switch
     {
-        TestAlert test => AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] },
-        AcknowledgeAlerts asked => Store(AlertControls.Decide(book, asked)),
-        AddSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
-        RemoveSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
-        _ => AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now),
+        TestAlert test => AlertsShown.FromPolicy(Policy) with { Deliveries = [.. Routing.CreateTest(state, test, Policy, FakeClient.Now).Deliveries.Select(SimulateDelivery)] },
+        AcknowledgeAlerts asked => Store(AlertControls.Decide(state, asked)),
+        AddSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
+        RemoveSilence asked => Store(AlertControls.Decide(state, asked, FakeClient.Now)),
+        _ => AlertsShown.FromState(state, Policy, (ShowAlerts)question, FakeClient.Now),
     });
 
     private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
     {
-        book.Apply(decision.Entry);
+        state.Apply(decision.Entry);
         return decision.Answer;
     }
 
-    private Delivery Tried(Delivery test) => Dispatch.Settle(
-        book, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
+    private Delivery SimulateDelivery(Delivery test) => Dispatch.RecordResult(
+        state, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
         .Deliveries[0];
 
     private static Alert Failed(string team) =>

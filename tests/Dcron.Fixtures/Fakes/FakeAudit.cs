@@ -13,16 +13,16 @@ internal sealed class FakeAudit : IAudit
         Before = """{"schedule":"@daily"}""", After = """{"schedule":"@hourly"}""", RevisionBefore = 1, RevisionAfter = 2,
     };
 
-    public bool IsOn => true;
+    public bool IsEnabled => true;
 
     public bool IsDown { get; init; }
 
-    public AuditEntry? Noted { get; private set; }
+    public AuditEntry? LastEntry { get; private set; }
 
     public Task<T> RecordAsync<T>(AuditEntry asked, Func<Task<T>> change, Func<AuditEntry, T, AuditEntry> ended, CancellationToken cancel) =>
         IsDown ? throw new SchedulerUnavailableException("The audit is out of reach.") : change();
 
-    public void Note(AuditEntry entry) => Noted = entry;
+    public void RecordEvent(AuditEntry entry) => LastEntry = entry;
 
     public Task<Page<AuditEntry>> ListAsync(AuditQuery query, string? cursor, int limit, CancellationToken cancel) =>
         Task.FromResult(new Page<AuditEntry>([Entry], null));

@@ -17,7 +17,7 @@ internal sealed class FakeChanges(TimeProvider clock) : IChangeStore
     public bool Fails { get; set; }
 
     /// <summary>Every request waits for this task.</summary>
-    public Task Held { get; set; } = Task.CompletedTask;
+    public Task Blocker { get; set; } = Task.CompletedTask;
 
     /// <summary>The number of writes that have started.</summary>
     public int Writes => Volatile.Read(ref writes);
@@ -29,7 +29,7 @@ internal sealed class FakeChanges(TimeProvider clock) : IChangeStore
     {
         Assert.True(IsSupported, "An earlier release was sent a message that it cannot read.");
         if (question is RecordChanges) Interlocked.Increment(ref writes);
-        await Held.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await Blocker.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         if (Fails) throw new SchedulerUnavailableException("The change log did not respond.");
         lock (gate)
         {

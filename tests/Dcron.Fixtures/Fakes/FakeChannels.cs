@@ -23,7 +23,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         Copy = new ChannelCopy(new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance), TimeProvider.System);
         Directory = new ChannelDirectory(files, Copy, NullLogger<ChannelDirectory>.Instance);
         var ops = new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")) { UpdatedAt = FakeClient.Now };
-        Apply(new ChannelCommand.Put(Copy.KeyForWriting().Seal(ops, ChannelField.NoValues.Add("url", "https://hooks.example.org/hush")), []));
+        Apply(new ChannelCommand.Put(Copy.GetOrCreateKey().Seal(ops, ChannelField.NoValues.Add("url", "https://hooks.example.org/hush")), []));
     }
 
     public ChannelCopy Copy { get; }
@@ -42,7 +42,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
         {
             var channels = Copy.Current.Value.Channels;
             var (entry, refusal) = ChannelRules.Decide(channels, command, ++version);
-            Copy.Take(new ChannelsUpdate(0, 1, version, entry.ApplyTo(channels), ImmutableArray<ChannelKey>.Empty));
+            Copy.Apply(new ChannelsUpdate(0, 1, version, entry.ApplyTo(channels), ImmutableArray<ChannelKey>.Empty));
             return new ChannelAnswer(!entry.IsEmpty, refusal);
         }
     }
@@ -55,7 +55,7 @@ internal sealed class FakeChannels : IChannelClient, IDisposable
 
     private static AlertSettings SettingsOf(string hocon)
     {
-        using var loading = new Loading().Config("single.conf");
+        using var loading = new TestConfigLoader().WithConfig("single.conf");
         return (hocon.Length > 0 ? loading.WithFile("a.conf", hocon) : loading).Load().Alerts;
     }
 }

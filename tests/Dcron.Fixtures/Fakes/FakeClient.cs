@@ -49,9 +49,9 @@ internal sealed partial class FakeClient : IDcronClient
     public ImmutableArray<AccountingEntry> Entries { get; set; } = [];
 
     /// <summary>Longer time ranges are rejected as having too many due times.</summary>
-    public TimeSpan LongestAccount { get; set; } = TimeSpan.MaxValue;
+    public TimeSpan MaxAccountingRange { get; set; } = TimeSpan.MaxValue;
 
-    public (DateTimeOffset From, DateTimeOffset To)? AccountedFor { get; private set; }
+    public (DateTimeOffset From, DateTimeOffset To)? LastAccountingRange { get; private set; }
 
     public ImmutableArray<NodeView> Nodes { get; set; } =
     [
@@ -66,14 +66,14 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>If set, calendar commands return this reply and are not executed.</summary>
     public CalendarReply? CalendarReply { get; set; }
 
-    public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithFollowers));
+    public FakeClient() => Projection = new FakeProjection(() => jobs.Values.Select(WithDependents));
 
     /// <summary>The read model of the same jobs, as the API uses it.</summary>
     public FakeProjection Projection { get; }
 
-    public void Keep(JobView job) => jobs[job.Definition.Name] = job;
+    public void SetJob(JobView job) => jobs[job.Definition.Name] = job;
 
-    public void Forget(JobId job) => jobs.TryRemove(job, out _);
+    public void RemoveJob(JobId job) => jobs.TryRemove(job, out _);
 
     /// <summary>Removes all stored data and recorded commands.</summary>
     public void Clear()
@@ -88,36 +88,36 @@ internal sealed partial class FakeClient : IDcronClient
     }
 
     /// <summary>Whether the next command is executed but its reply is lost.</summary>
-    public bool LosesAnAnswer { get; set; }
+    public bool LosesNextReply { get; set; }
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
         Commands.Enqueue(command);
-        return Answer(() =>
+        return RespondAsync(() =>
         {
-            Overtake(command);
+            BeforeCommand(command);
             JobReply reply;
-            lock (Deleted) reply = Reply ?? Obey(command);
-            if (!LosesAnAnswer) return reply;
-            LosesAnAnswer = false;
+            lock (Deleted) reply = Reply ?? Execute(command);
+            if (!LosesNextReply) return reply;
+            LosesNextReply = false;
             throw new SchedulerUnavailableException("the answer was lost");
         });
     }
 
-    public Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => Answer(() => jobs.TryGetValue(job, out var view) ? WithFollowers(view) : null);
+    public Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => RespondAsync(() => jobs.TryGetValue(job, out var view) ? WithDependents(view) : null);
 
-    public ConcurrentDictionary<JobId, ImmutableArray<EarlierDefinition>> Earlier { get; } = new();
+    public ConcurrentDictionary<JobId, ImmutableArray<EarlierDefinition>> EarlierDefinitions { get; } = new();
 
     public Task<ImmutableArray<EarlierDefinition>?> ListEarlierAsync(JobId job, CancellationToken cancel) =>
-        Answer<ImmutableArray<EarlierDefinition>?>(() => jobs.ContainsKey(job) ? Earlier.GetValueOrDefault(job, []) : null);
+        RespondAsync<ImmutableArray<EarlierDefinition>?>(() => jobs.ContainsKey(job) ? EarlierDefinitions.GetValueOrDefault(job, []) : null);
 
-    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) => Answer(() =>
+    public Task<Page<JobView>> ListJobsAsync(JobId? after, int limit, CancellationToken cancel) => RespondAsync(() =>
     {
-        var rest = jobs.Values.Select(WithFollowers).OrderBy(j => j.Definition.Name).Where(j => after is null || j.Definition.Name > after.Value).ToList();
+        var rest = jobs.Values.Select(WithDependents).OrderBy(j => j.Definition.Name).Where(j => after is null || j.Definition.Name > after.Value).ToList();
         return new Page<JobView>([.. rest.Take(limit)], rest.Count > limit ? "more" : null);
     });
 
-    public Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel) => Answer(() =>
+    public Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel) => RespondAsync(() =>
     {
         var from = cursor is null ? 0 : int.Parse(cursor);
         var rest = Executions.Values.Where(e => e.Id.Job == job).OrderByDescending(e => e.Id.Due).Skip(from).ToList();
@@ -125,11 +125,11 @@ internal sealed partial class FakeClient : IDcronClient
     });
 
     /// <summary>The last query passed to <see cref="FindExecutionsAsync"/>.</summary>
-    public ExecutionQuery? Searched { get; private set; }
+    public ExecutionQuery? LastQuery { get; private set; }
 
-    public Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) => Answer(() =>
+    public Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel) => RespondAsync(() =>
     {
-        Searched = query;
+        LastQuery = query;
         var from = cursor is null ? 0 : int.Parse(cursor);
         var rest = Executions.Values.Where(e => e.Outcome is { } outcome && (query.Outcomes.IsEmpty || query.Outcomes.Contains(outcome)) && (query.Job is not { } job || e.Id.Job == job))
             .OrderByDescending(e => e.Id.Due).Skip(from).ToList();
@@ -137,27 +137,27 @@ internal sealed partial class FakeClient : IDcronClient
     });
 
     public Task<ImmutableArray<JobSummary>?> SummarizeAsync(DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
-        Answer<ImmutableArray<JobSummary>?>(() => null);
+        RespondAsync<ImmutableArray<JobSummary>?>(() => null);
 
     /// <summary>Fills the chart that <see cref="ChartAsync"/> returns. By default, all steps are empty.</summary>
-    public Action<ChartBuilder> Charted { get; set; } = _ => { };
+    public Action<ChartBuilder> FillChart { get; set; } = _ => { };
 
-    public Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel) => Answer(() =>
+    public Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel) => RespondAsync(() =>
     {
         var chart = new ChartBuilder(from, to, step);
-        Charted(chart);
+        FillChart(chart);
         return chart.Build();
     });
 
-    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel) => Answer(() =>
+    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel) => RespondAsync(() =>
     {
         if (!jobs.TryGetValue(job, out var view)) return false;
-        Keep(view with { Counters = Counters.None });
+        SetJob(view with { Counters = Counters.None });
         foreach (var id in Executions.Keys.Where(id => id.Job == job)) Executions.TryRemove(id, out _);
         return true;
     });
 
-    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) => Answer(() =>
+    public Task<DeletedOutput?> DeleteOutputAsync(JobId job, ExecutionId? execution, CancellationToken cancel) => RespondAsync(() =>
     {
         var found = Executions.Values.Where(run => run.Id.Job == job && run.Id == (execution ?? run.Id)).ToList();
         foreach (var run in found) Executions[run.Id] = run with { Attempts = [.. run.Attempts.Select(one => one with { Output = OutputNotes.Deleted })] };
@@ -181,41 +181,41 @@ internal sealed partial class FakeClient : IDcronClient
             if (part.Next > offset) yield return part;
     }
 
-    public Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) => Answer(() =>
+    public Task<ImmutableArray<AccountingEntry>?> ListDueTimeOutcomesAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) => RespondAsync(() =>
     {
-        if (to - from > LongestAccount) throw new TooManyDueTimesException(job, from, to);
-        AccountedFor = (from, to);
+        if (to - from > MaxAccountingRange) throw new TooManyDueTimesException(job, from, to);
+        LastAccountingRange = (from, to);
         return jobs.ContainsKey(job) ? Entries : (ImmutableArray<AccountingEntry>?)null;
     });
 
-    /// <summary>The last question passed to <see cref="WhyAsync"/>.</summary>
-    public WhyQuestion? Question { get; private set; }
+    /// <summary>The last question passed to <see cref="ExplainRunsAsync"/>.</summary>
+    public WhyQuestion? LastWhyQuestion { get; private set; }
 
-    /// <summary>Creates the result of <see cref="WhyAsync"/> for a job.</summary>
-    public Func<JobView, WhyAnswer> Why { get; set; } = job => new WhyAnswer(job, null, [], []);
+    /// <summary>Creates the result of <see cref="ExplainRunsAsync"/> for a job.</summary>
+    public Func<JobView, WhyAnswer> CreateWhyAnswer { get; set; } = job => new WhyAnswer(job, null, [], []);
 
-    public Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel) => Answer(() =>
+    public Task<WhyAnswer?> ExplainRunsAsync(JobId job, WhyQuestion question, CancellationToken cancel) => RespondAsync(() =>
     {
-        if (question.To - question.From > LongestAccount) throw new TooManyDueTimesException(job, question.From!.Value, question.To!.Value);
-        Question = question;
-        return jobs.TryGetValue(job, out var view) ? Why(view) : null;
+        if (question.To - question.From > MaxAccountingRange) throw new TooManyDueTimesException(job, question.From!.Value, question.To!.Value);
+        LastWhyQuestion = question;
+        return jobs.TryGetValue(job, out var view) ? CreateWhyAnswer(view) : null;
     });
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
         CalendarCommands.Enqueue(command);
-        return Answer(() => CalendarReply ?? Obey(command));
+        return RespondAsync(() => CalendarReply ?? Execute(command));
     }
 
-    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) => Answer(() => Calendars.GetValueOrDefault(calendar));
+    public Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) => RespondAsync(() => Calendars.GetValueOrDefault(calendar));
 
     public Task<ImmutableArray<CalendarSummary>> ListCalendarsAsync(CancellationToken cancel) =>
-        Answer(() => Calendars.Values.OrderBy(c => c.Name).Select(CalendarSummary.Of).ToImmutableArray());
+        RespondAsync(() => Calendars.Values.OrderBy(c => c.Name).Select(CalendarSummary.FromDefinition).ToImmutableArray());
 
     public BackfillPlan? Plan { get; set; }
 
     public Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) =>
-        Answer(() => jobs.ContainsKey(job) ? Plan : null);
+        RespondAsync(() => jobs.ContainsKey(job) ? Plan : null);
 
     /// <summary>Null if the node does not use etcd.</summary>
     public EtcdHealth? Store { get; set; }
@@ -230,21 +230,21 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>If set, replaces the default cluster view.</summary>
     public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
 
-    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? ShowOwnClusterAsync();
+    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? GetDefaultClusterViewAsync();
 
-    private Task<ClusterView> ShowOwnClusterAsync() => Answer(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
+    private Task<ClusterView> GetDefaultClusterViewAsync() => RespondAsync(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
     {
         PartitionsDown = PartitionsDown,
         Pauses = [.. Pauses],
         Stalls = Stalls,
         Terms = [new(6, "b", Now.AddDays(-1)), new(7, "a", Now)],
         Journals = [new("scheduler", 9, 8, TimeSpan.FromMilliseconds(3)), new("partition-0", 12, 0, null)],
-        List = List,
+        List = MembershipTable,
     });
 
     public ImmutableArray<Stall>? Stalls { get; set; }
 
-    public MemberList? List { get; set; }
+    public MemberList? MembershipTable { get; set; }
 
     public int PartitionsDown { get; set; }
 
@@ -258,19 +258,19 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>One line for each leave or down request.</summary>
     public ConcurrentQueue<string> Departures { get; } = new();
 
-    public HashSet<string> Deaf { get; } = [];
+    public HashSet<string> UnresponsiveNodes { get; } = [];
 
     public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) =>
         Task.FromResult<ImmutableArray<MembersSeen>>([new("a", ImmutableSortedDictionary<string, string>.Empty.Add("a", "up").Add("b", "unreachable")), new("b", null)]);
 
-    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) => Answer(() =>
+    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) => RespondAsync(() =>
     {
-        if (Deaf.Contains(node)) return false;
+        if (UnresponsiveNodes.Contains(node)) return false;
         Departures.Enqueue($"{node} {(rejoin ? "rejoins" : "leaves")}: {why}");
         return true;
     });
 
-    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) => Answer(() =>
+    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) => RespondAsync(() =>
     {
         Departures.Enqueue($"{string.Join(", ", nodes)} downed: {why}");
         return true;
@@ -280,28 +280,28 @@ internal sealed partial class FakeClient : IDcronClient
 
     public Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel) => Task.FromResult(Attempts.GetValueOrDefault(node));
 
-    private JobView WithFollowers(JobView view) =>
-        view with { Followers = [.. jobs.Values.Where(j => j.Definition.Schedule is AfterSchedule after && after.Jobs.Contains(view.Definition.Name)).Select(j => j.Definition.Name).Order()] };
+    private JobView WithDependents(JobView view) =>
+        view with { Dependents = [.. jobs.Values.Where(j => j.Definition.Schedule is AfterSchedule after && after.Jobs.Contains(view.Definition.Name)).Select(j => j.Definition.Name).Order()] };
 
-    private async Task<T> Answer<T>(Func<T> answer)
+    private async Task<T> RespondAsync<T>(Func<T> answer)
     {
         await Task.Yield();
         return Fault is { } fault ? throw fault : answer();
     }
 
-    private CalendarReply Obey(CalendarCommand command)
+    private CalendarReply Execute(CalendarCommand command)
     {
-        var decision = CalendarRules.Decide(CalendarCatalogue.Of(1, Calendars.Values), command);
+        var decision = CalendarRules.Decide(CalendarCatalogue.Create(1, Calendars.Values), command);
         if (decision.Put is { } put) Calendars[put.Name] = put;
         if (decision.Change == JobChange.Deleted) Calendars.TryRemove(command.Calendar, out _);
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, [.. Unreached]);
     }
 
-    private JobReply Obey(JobCommand command)
+    private JobReply Execute(JobCommand command)
     {
         var known = jobs.GetValueOrDefault(command.Job);
         if (command is JobCommand.Kill kill) return Kill(kill);
-        var present = known is null ? JobVersion.Absent : JobVersion.Of(known);
+        var present = known is null ? JobVersion.Absent : JobVersion.FromView(known);
         if (command is JobCommand.Put { Expected: { } expected } && expected != present) return new JobReply.Changed(command.Job, present);
         if (command is JobCommand.Delete { Expected: { } seen } && known is not null && seen != present) return new JobReply.Changed(command.Job, present);
         if (command is JobCommand.Put put) return Put(put, known);
@@ -309,20 +309,20 @@ internal sealed partial class FakeClient : IDcronClient
         switch (command)
         {
             case JobCommand.Delete:
-                Deleted[command.Job] = new DeletedJob(command.Job, Now, known.Pause, [EarlierDefinition.Of(known.Revision, Now, known.Definition)]);
-                Forget(command.Job);
+                Deleted[command.Job] = new DeletedJob(command.Job, Now, known.Pause, [EarlierDefinition.Create(known.Revision, Now, known.Definition)]);
+                RemoveJob(command.Job);
                 return new JobReply.Accepted(JobChange.Deleted, known.Revision, Unreached);
             case JobCommand.Pause pause:
-                Keep(known with { Pause = new Pause(Now, pause.Reason) { By = pause.By, Until = pause.Until } });
+                SetJob(known with { Pause = new Pause(Now, pause.Reason) { By = pause.By, Until = pause.Until } });
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
             case JobCommand.Resume:
-                Keep(known with { Pause = null });
+                SetJob(known with { Pause = null });
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, Unreached);
             case JobCommand.Backfill fill:
-                Keep(known with { Backfill = new Backfill(fill.Id, fill.From, fill.To, fill.MaxParallel, Now, fill.Due.Length, fill.Due) });
+                SetJob(known with { Backfill = new Backfill(fill.Id, fill.From, fill.To, fill.MaxParallel, Now, fill.Due.Length, fill.Due) });
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.CancelBackfill when known.Backfill is { } running:
-                Keep(known with { Backfill = running with { Left = [], Cancelled = running.Left.Length, EndedAt = Now } });
+                SetJob(known with { Backfill = running with { Left = [], Cancelled = running.Left.Length, EndedAt = Now } });
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.CancelBackfill:
                 return new JobReply.Refused("no backfill is under way");
@@ -349,8 +349,8 @@ internal sealed partial class FakeClient : IDcronClient
         if (known is not null && known.Definition == definition && known.Pause == pause) return new JobReply.Accepted(JobChange.None, known.Revision, []);
         var revision = (known?.Revision ?? 0) + 1;
         var next = definition.NextDue(Now) is { } due ? ImmutableArray.Create(due) : [];
-        if (known is not null) Earlier[definition.Name] = Earlier.GetValueOrDefault(definition.Name, []).Insert(0, EarlierDefinition.Of(known.Revision, Now, known.Definition));
-        Keep(new JobView(definition, revision, known?.CreatedAt ?? Now, Now, pause, Now, next, known?.Open ?? [], known?.Last ?? []) { Counters = known?.Counters ?? Counters.None });
+        if (known is not null) EarlierDefinitions[definition.Name] = EarlierDefinitions.GetValueOrDefault(definition.Name, []).Insert(0, EarlierDefinition.Create(known.Revision, Now, known.Definition));
+        SetJob(new JobView(definition, revision, known?.CreatedAt ?? Now, Now, pause, Now, next, known?.Open ?? [], known?.Last ?? []) { Counters = known?.Counters ?? Counters.None });
         return new JobReply.Accepted(known is null ? JobChange.Created : JobChange.Updated, revision, Unreached);
     }
 }

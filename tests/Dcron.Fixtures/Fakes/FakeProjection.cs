@@ -14,12 +14,12 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
     public DateTimeOffset? StaleSince { get; set; }
 
     /// <summary>Executions of deleted jobs that are still running.</summary>
-    public ImmutableArray<ExecutionView> Left { get; set; } = [];
+    public ImmutableArray<ExecutionView> OrphanedExecutions { get; set; } = [];
 
     /// <summary>Whether the read model is empty until a caller requests a fresh one.</summary>
-    public bool Lags { get; set; }
+    public bool IsLagging { get; set; }
 
-    public JobReadModel Current => JobReadModel.Of(Lags ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, Left);
+    public JobReadModel Current => JobReadModel.Create(IsLagging ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, OrphanedExecutions);
 
     public Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Task.FromResult(Current);
 
@@ -27,7 +27,7 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
 
     public Task<JobReadModel> FreshAsync(CancellationToken cancel)
     {
-        Lags = false;
+        IsLagging = false;
         return Task.FromResult(Current);
     }
 }

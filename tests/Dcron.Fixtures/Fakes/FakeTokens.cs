@@ -18,24 +18,24 @@ internal sealed class FakeTokens : ITokenClient
 
     public TokenCopy Copy { get; }
 
-    public bool IsAway { get; set; }
+    public bool IsUnavailable { get; set; }
 
     public int Refreshes { get; private set; }
 
     /// <summary>Replaces all tokens with one of the given name.</summary>
     public void KeepOnly(string name)
     {
-        Tell(TokenState.Empty);
-        Decide(new TokenCommand.Create(Caller.Anybody, "4fQ9xT2mB7cK", "hash", new TokenRequest(name, Role.Viewer, [], null)));
+        Publish(TokenState.Empty);
+        Decide(new TokenCommand.Create(Caller.Anonymous, "4fQ9xT2mB7cK", "hash", new TokenRequest(name, Role.Viewer, [], null)));
     }
 
     public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) => Task.FromResult(Decide(command));
 
     public Task RefreshAsync(CancellationToken cancel)
     {
-        if (IsAway) throw new SchedulerUnavailableException("No scheduler answered.");
+        if (IsUnavailable) throw new SchedulerUnavailableException("No scheduler answered.");
         Refreshes++;
-        lock (gate) Tell(Copy.Book);
+        lock (gate) Publish(Copy.Tokens);
         return Task.CompletedTask;
     }
 
@@ -43,11 +43,11 @@ internal sealed class FakeTokens : ITokenClient
     {
         lock (gate)
         {
-            var (answer, entry) = TokenRules.Decide(Copy.Book, command, Clock.GetUtcNow());
-            if (entry is not null) Tell(Copy.Book.Apply(entry));
+            var (answer, entry) = TokenRules.Decide(Copy.Tokens, command, Clock.GetUtcNow());
+            if (entry is not null) Publish(Copy.Tokens.Apply(entry));
             return answer;
         }
     }
 
-    private void Tell(TokenState book) => Copy.Take(new TokensUpdate(++version, book.Whole, [.. new byte[32]]));
+    private void Publish(TokenState state) => Copy.TryApply(new TokensUpdate(++version, state.Snapshot, [.. new byte[32]]));
 }

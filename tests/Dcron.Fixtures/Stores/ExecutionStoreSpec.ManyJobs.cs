@@ -24,11 +24,11 @@ public abstract partial class ExecutionStoreSpec
         {
             var kept = Math.Min(policy.Keep, policy.MaxAge is null ? int.MaxValue : 3);
             var left = await store.ReadRangeAsync(id, Noon.AddDays(-1), Noon, Cancel);
-            Assert.Equal(Newest(Math.Min(runs, kept)), left.Executions.Select(execution => execution.Id.Due).OrderDescending());
-            Assert.Equal(Newest(Math.Min(skips, kept)), left.Skips.Select(skip => skip.Through).OrderDescending());
+            Assert.Equal(NewestDueTimes(Math.Min(runs, kept)), left.Executions.Select(execution => execution.Id.Due).OrderDescending());
+            Assert.Equal(NewestDueTimes(Math.Min(skips, kept)), left.Skips.Select(skip => skip.Through).OrderDescending());
             Assert.Equal(Math.Max(runs, skips) > kept ? Noon.AddMinutes(-kept) : null, left.TrimmedThrough);
         }
 
-        static IEnumerable<DateTimeOffset> Newest(int count) => Enumerable.Range(0, count).Select(run => Noon.AddMinutes(-run));
+        static IEnumerable<DateTimeOffset> NewestDueTimes(int count) => Enumerable.Range(0, count).Select(run => Noon.AddMinutes(-run));
     }
 }

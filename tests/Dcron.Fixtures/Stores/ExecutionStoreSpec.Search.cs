@@ -9,7 +9,7 @@ namespace Dcron.Fixtures;
 
 public abstract partial class ExecutionStoreSpec
 {
-    private static readonly JobId Other = JobId.Of("other");
+    private static readonly JobId OtherJob = JobId.Of("other");
 
     [Fact]
     public async Task Searches_the_output_of_every_attempt_ignoring_case()
@@ -48,7 +48,7 @@ public abstract partial class ExecutionStoreSpec
     {
         await WriteAsync(
             Attempt(Noon, number: 2), Attempt(Noon, outcome: Outcome.Failed), Attempt(Noon, node: "n2"),
-            Attempt(Noon.AddMinutes(1), Other), Attempt(Noon.AddMinutes(2), suffix: "m1") with { Trigger = Trigger.Manual });
+            Attempt(Noon.AddMinutes(1), OtherJob), Attempt(Noon.AddMinutes(2), suffix: "m1") with { Trigger = Trigger.Manual });
         await store.WriteAsync([], [Skip(Noon, Noon.AddMinutes(1))], Cancel);
 
         var page = await store.SearchAsync(ExecutionQuery.All, null, 10, Cancel);
@@ -65,11 +65,11 @@ public abstract partial class ExecutionStoreSpec
         await WriteAsync(
             Attempt(Noon, outcome: Outcome.Failed), Attempt(Noon, number: 2),
             Attempt(Noon.AddMinutes(1), outcome: Outcome.Failed),
-            Attempt(Noon.AddMinutes(2), Other, outcome: Outcome.TimedOut, node: "n2"), Attempt(Noon.AddMinutes(2), Other),
-            Attempt(Noon.AddMinutes(3), Other, suffix: "m1", node: "n2") with { Trigger = Trigger.Manual },
+            Attempt(Noon.AddMinutes(2), OtherJob, outcome: Outcome.TimedOut, node: "n2"), Attempt(Noon.AddMinutes(2), OtherJob),
+            Attempt(Noon.AddMinutes(3), OtherJob, suffix: "m1", node: "n2") with { Trigger = Trigger.Manual },
             Attempt(Noon.AddMinutes(4)));
 
-        await AssertFoundAsync([3, 2], new ExecutionQuery { Job = Other });
+        await AssertFoundAsync([3, 2], new ExecutionQuery { Job = OtherJob });
         await AssertFoundAsync([3, 2], new ExecutionQuery { Node = "n2" });
         await AssertFoundAsync([3], new ExecutionQuery { Trigger = Trigger.Manual });
         await AssertFoundAsync([1], new ExecutionQuery { Outcomes = [Outcome.Failed] });
@@ -98,7 +98,7 @@ public abstract partial class ExecutionStoreSpec
             Assert.InRange(page.Items.Length, 1, 3);
             seen.AddRange(page.Items.Select(e => e.Id.ToString()));
             cursor = page.Next;
-            await WriteAsync(Attempt(Noon.AddHours(1).AddSeconds(seen.Count)), Attempt(Noon.AddHours(1).AddSeconds(seen.Count), Other));
+            await WriteAsync(Attempt(Noon.AddHours(1).AddSeconds(seen.Count)), Attempt(Noon.AddHours(1).AddSeconds(seen.Count), OtherJob));
         }
         while (cursor is not null);
 
@@ -138,15 +138,15 @@ public abstract partial class ExecutionStoreSpec
     {
         await WriteAsync(
             Attempt(Noon.AddSeconds(-1)),
-            Attempt(Noon), Attempt(Noon.AddSeconds(59), Other), Attempt(Noon.AddSeconds(59), Other, node: "n2"),
+            Attempt(Noon), Attempt(Noon.AddSeconds(59), OtherJob), Attempt(Noon.AddSeconds(59), OtherJob, node: "n2"),
             Attempt(Noon.AddSeconds(30), outcome: Outcome.Failed), Attempt(Noon.AddSeconds(30), number: 2),
             Attempt(Noon.AddSeconds(31), outcome: Outcome.Failed), Attempt(Noon.AddSeconds(31), number: 2, outcome: Outcome.Failed),
             Attempt(Noon.AddMinutes(2), node: "n1"), Attempt(Noon.AddMinutes(2), node: "n2", outcome: Outcome.Lost, started: false),
-            Attempt(Noon.AddMinutes(2), Other, outcome: Outcome.Skipped, started: false),
+            Attempt(Noon.AddMinutes(2), OtherJob, outcome: Outcome.Skipped, started: false),
             Attempt(Noon.AddMinutes(3)));
 
         Assert.Equal(["Succeeded 3, Failed 1", "", "Lost 1, Skipped 1"], await CountsAsync(null));
-        Assert.Equal(["Succeeded 1", "", "Skipped 1"], await CountsAsync(Other));
+        Assert.Equal(["Succeeded 1", "", "Skipped 1"], await CountsAsync(OtherJob));
 
         async Task<IEnumerable<string>> CountsAsync(JobId? job)
         {
@@ -159,12 +159,12 @@ public abstract partial class ExecutionStoreSpec
     [Fact]
     public async Task A_chart_omits_excluded_executions()
     {
-        var byHand = Attempt(Noon) with { Id = new AttemptId(new ExecutionId(Backup, Noon, "m4f1d09ab"), "n1", 1) };
-        await WriteAsync(Attempt(Noon, outcome: Outcome.Failed), byHand, Attempt(Noon, Other, outcome: Outcome.Failed), Attempt(Noon, Other, number: 2), Attempt(Noon.AddSeconds(1)));
+        var manual = Attempt(Noon) with { Id = new AttemptId(new ExecutionId(Backup, Noon, "m4f1d09ab"), "n1", 1) };
+        await WriteAsync(Attempt(Noon, outcome: Outcome.Failed), manual, Attempt(Noon, OtherJob, outcome: Outcome.Failed), Attempt(Noon, OtherJob, number: 2), Attempt(Noon.AddSeconds(1)));
         var (all, one) = (new ReadChart(Noon, Noon.AddMinutes(1), TimeSpan.FromMinutes(1), null), ExecutionId.Scheduled(Backup, Noon));
 
         Assert.Equal("Succeeded 3, Failed 1", await CountAsync(all));
-        Assert.Equal("Succeeded 1", await CountAsync(all with { Except = [one, byHand.Id.Execution, one with { Job = Other }] }));
+        Assert.Equal("Succeeded 1", await CountAsync(all with { Except = [one, manual.Id.Execution, one with { Job = OtherJob }] }));
         Assert.Equal("Succeeded 2", await CountAsync(all with { Job = Backup, Except = [one] }));
         Assert.Equal("Succeeded 3, Failed 1", await CountAsync(all with { Except = [.. Enumerable.Range(1, ReadChart.MaxExcept).Select(i => one with { Due = Noon.AddDays(i) })] }));
 
@@ -187,14 +187,14 @@ public abstract partial class ExecutionStoreSpec
     [Fact]
     public async Task A_chart_reports_how_late_executions_started()
     {
-        await store.WriteAsync([.. Enumerable.Range(0, 100).Select(i => Late(Noon, JobId.Of("job-" + i), i + 1))], [], Cancel);
+        await store.WriteAsync([.. Enumerable.Range(0, 100).Select(i => LateAttempt(Noon, JobId.Of("job-" + i), i + 1))], [], Cancel);
         await WriteAsync(
-            Late(Noon, Other, 123_456),
-            Late(Noon, JobId.Of("backfilled"), 86_400_000) with { Trigger = Trigger.Backfill },
+            LateAttempt(Noon, OtherJob, 123_456),
+            LateAttempt(Noon, JobId.Of("backfilled"), 86_400_000) with { Trigger = Trigger.Backfill },
             Attempt(Noon, JobId.Of("never"), outcome: Outcome.Skipped, started: false),
-            Late(Noon.AddSeconds(10), Backup, -3),
-            Late(Noon.AddSeconds(30), Backup, 61_010) with { ToStartAt = Noon.AddSeconds(91) },
-            Late(Noon.AddSeconds(20), Backup, 3_000, Outcome.Failed), Late(Noon.AddSeconds(20), Backup, 90_000) with { Id = new AttemptId(ExecutionId.Scheduled(Backup, Noon.AddSeconds(20)), "n1", 2) });
+            LateAttempt(Noon.AddSeconds(10), Backup, -3),
+            LateAttempt(Noon.AddSeconds(30), Backup, 61_010) with { ToStartAt = Noon.AddSeconds(91) },
+            LateAttempt(Noon.AddSeconds(20), Backup, 3_000, Outcome.Failed), LateAttempt(Noon.AddSeconds(20), Backup, 90_000) with { Id = new AttemptId(ExecutionId.Scheduled(Backup, Noon.AddSeconds(20)), "n1", 2) });
 
         var steps = (await store.ChartAsync(new ReadChart(Noon, Noon.AddSeconds(35), TimeSpan.FromSeconds(10), null), Cancel)).Steps;
 
@@ -202,7 +202,7 @@ public abstract partial class ExecutionStoreSpec
 
         static ChartLateness Lateness(int median, int p99, int worst) => new(TimeSpan.FromMilliseconds(median), TimeSpan.FromMilliseconds(p99), TimeSpan.FromMilliseconds(worst));
 
-        static AttemptRecord Late(DateTimeOffset due, JobId job, int milliseconds, Outcome outcome = Outcome.Succeeded)
+        static AttemptRecord LateAttempt(DateTimeOffset due, JobId job, int milliseconds, Outcome outcome = Outcome.Succeeded)
         {
             var attempt = Attempt(due, job, outcome: outcome);
             return attempt with { Result = attempt.Result with { StartedAt = due.AddMilliseconds(milliseconds) } };

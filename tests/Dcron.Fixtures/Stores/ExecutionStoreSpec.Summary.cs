@@ -19,42 +19,42 @@ public abstract partial class ExecutionStoreSpec
     {
         var random = new Random(seed);
         await store.WriteAsync(
-            [.. Enumerable.Range(0, 900).Select(_ => AnyAttempt())],
-            [.. Enumerable.Range(0, 12).Select(_ => AnyDue()).Select(due => Skip(due.AddSeconds(-Any(1, 40)), due, job: Any(SeededJobs)))], Cancel);
+            [.. Enumerable.Range(0, 900).Select(_ => RandomAttempt())],
+            [.. Enumerable.Range(0, 12).Select(_ => RandomDueTime()).Select(due => Skip(due.AddSeconds(-Pick(1, 40)), due, job: Pick(SeededJobs)))], Cancel);
         await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(40, null) }, Noon.AddHours(1), 1_000, Cancel);
 
         for (var round = 0; round < 6; round++)
         {
-            var after = AnyDue().AddSeconds(-30);
-            var through = after.AddSeconds(Any(10, 20, 200));
+            var after = RandomDueTime().AddSeconds(-30);
+            var through = after.AddSeconds(Pick(10, 20, 200));
             var ranges = await Task.WhenAll(SeededJobs.Select(job => store.ReadRangeAsync(job, after, through, Cancel)));
             var summaries = (await store.SummarizeAsync(after, through, Cancel)).ToDictionary(summary => summary.Job);
             foreach (var (job, range) in SeededJobs.Zip(ranges))
-                Assert.Equal(Summaries.LinesOf(range, after), Summaries.LinesOf(summaries.GetValueOrDefault(job) ?? JobSummary.Empty(job)));
+                Assert.Equal(Summaries.Normalize(range, after), Summaries.Normalize(summaries.GetValueOrDefault(job) ?? JobSummary.Empty(job)));
 
             var executions = ranges.SelectMany(range => range.Executions).ToList();
             var except = executions.Select(e => e.Id).Where(_ => random.Next(40) == 0).ToList();
             var asked = new ReadChart(after.AddSeconds(1), through.AddSeconds(1), TimeSpan.FromSeconds(round % 2 == 0 ? 10 : 1), null);
             var model = new ChartBuilder(asked.From, asked.To, asked.Step);
             foreach (var execution in executions.Where(e => !except.Contains(e.Id))) model.Add(execution);
-            Assert.Equal(LinesOf(model.Build()), LinesOf(await store.ChartAsync(asked with { Except = [.. except] }, Cancel)));
+            Assert.Equal(FormatSteps(model.Build()), FormatSteps(await store.ChartAsync(asked with { Except = [.. except] }, Cancel)));
         }
 
-        T Any<T>(params T[] choices) => choices[random.Next(choices.Length)];
+        T Pick<T>(params T[] choices) => choices[random.Next(choices.Length)];
 
-        DateTimeOffset AnyDue() => Noon.AddSeconds(random.Next(120));
+        DateTimeOffset RandomDueTime() => Noon.AddSeconds(random.Next(120));
 
-        AttemptRecord AnyAttempt()
+        AttemptRecord RandomAttempt()
         {
-            var due = AnyDue();
+            var due = RandomDueTime();
             var attempt = Attempt(
-                due, Any(SeededJobs), Any("", "", "", "", "", "", "", "m1"), Any("n1", "n1", "n1", "n2"), Any(1, 1, 1, 1, 2),
-                random.Next(5) == 0 ? Any(Enum.GetValues<Outcome>()) : Outcome.Succeeded);
+                due, Pick(SeededJobs), Pick("", "", "", "", "", "", "", "m1"), Pick("n1", "n1", "n1", "n2"), Pick(1, 1, 1, 1, 2),
+                random.Next(5) == 0 ? Pick(Enum.GetValues<Outcome>()) : Outcome.Succeeded);
             return attempt with
             {
                 Trigger = due.Second % 7 == 0 ? Trigger.Backfill : attempt.Trigger,
-                Result = attempt.Result with { StartedAt = random.Next(9) == 0 ? null : due.AddMilliseconds(random.Next(-50, Any(100, 3_000, 5_000_000))) },
-                ToStartAt = Any<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
+                Result = attempt.Result with { StartedAt = random.Next(9) == 0 ? null : due.AddMilliseconds(random.Next(-50, Pick(100, 3_000, 5_000_000))) },
+                ToStartAt = Pick<DateTimeOffset?>(null, due, due.AddMilliseconds(777)),
             };
         }
     }
@@ -75,6 +75,6 @@ public abstract partial class ExecutionStoreSpec
         Assert.Equal(6_250, chart.Steps[0].Total);
     }
 
-    private static IEnumerable<string> LinesOf(HistoryChart chart) =>
+    private static IEnumerable<string> FormatSteps(HistoryChart chart) =>
         chart.Steps.Select(step => $"{step.From:u} {step.Lateness} {string.Join(' ', step.Outcomes)}");
 }

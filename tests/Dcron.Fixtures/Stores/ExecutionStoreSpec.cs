@@ -107,16 +107,16 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     [InlineData("Failed started output", "TimedOut started output", "TimedOut started output")]
     public async Task Keeps_the_more_informative_of_two_records_of_one_attempt(string first, string second, string kept)
     {
-        await WriteAsync(Said(first));
-        await WriteAsync(Said(second));
-        Assert.Equal(Said(kept), Assert.Single((await store.FindAsync(Said(kept).Id.Execution, Cancel))!.Attempts));
+        await WriteAsync(ParseAttempt(first));
+        await WriteAsync(ParseAttempt(second));
+        Assert.Equal(ParseAttempt(kept), Assert.Single((await store.FindAsync(ParseAttempt(kept).Id.Execution, Cancel))!.Attempts));
     }
 
     [Fact]
     public async Task Merges_several_records_of_one_attempt_in_one_batch()
     {
-        await WriteAsync(Said("Lost"), Said("Succeeded started output"), Said("Succeeded started"));
-        Assert.Equal(Said("Succeeded started output"), Assert.Single((await store.FindAsync(Said("Lost").Id.Execution, Cancel))!.Attempts));
+        await WriteAsync(ParseAttempt("Lost"), ParseAttempt("Succeeded started output"), ParseAttempt("Succeeded started"));
+        Assert.Equal(ParseAttempt("Succeeded started output"), Assert.Single((await store.FindAsync(ParseAttempt("Lost").Id.Execution, Cancel))!.Attempts));
     }
 
     [Fact]
@@ -220,11 +220,11 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
         var keep = new HistoryPolicy(3, null);
 
         Assert.True(await TrimAsync(keep, Noon, 8));
-        Assert.Equal(Enumerable.Range(4, 6), await MinutesAsync());
+        Assert.Equal(Enumerable.Range(4, 6), await ListDueMinutesAsync());
         Assert.False(await TrimAsync(keep, Noon, 8));
-        Assert.Equal(Enumerable.Range(7, 3), await MinutesAsync());
+        Assert.Equal(Enumerable.Range(7, 3), await ListDueMinutesAsync());
         Assert.False(await TrimAsync(keep, Noon, 8));
-        Assert.Equal(Enumerable.Range(7, 3), await MinutesAsync());
+        Assert.Equal(Enumerable.Range(7, 3), await ListDueMinutesAsync());
 
         Assert.Equal(Noon.AddMinutes(6), (await store.ReadRangeAsync(Backup, Noon, Noon, Cancel)).TrimmedThrough);
         Assert.Equal(10, (await store.ListAsync(JobId.Of("other"), null, 20, Cancel)).Items.Length);
@@ -240,7 +240,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
         {
         }
 
-        Assert.Empty(await MinutesAsync());
+        Assert.Empty(await ListDueMinutesAsync());
         Assert.Empty((await store.ReadRangeAsync(Backup, Noon.AddSeconds(-1), Noon.AddDays(1), Cancel)).Skips);
         Assert.Equal(5, (await store.ListAsync(JobId.Of("backup-2"), null, 20, Cancel)).Items.Length);
     }
@@ -253,7 +253,7 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
 
         Assert.False(await TrimAsync(new HistoryPolicy(1_000, TimeSpan.FromHours(5)), Noon.AddHours(10), 100));
 
-        Assert.Equal(Enumerable.Range(5, 5).Select(h => h * 60), await MinutesAsync());
+        Assert.Equal(Enumerable.Range(5, 5).Select(h => h * 60), await ListDueMinutesAsync());
         Assert.Single((await store.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), Cancel)).Skips);
     }
 
@@ -309,6 +309,6 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     private async Task<bool> TrimAsync(HistoryPolicy keep, DateTimeOffset now, int most) =>
         (await store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = keep }, now, most, Cancel)).Contains(Backup);
 
-    private async Task<IEnumerable<int>> MinutesAsync() =>
+    private async Task<IEnumerable<int>> ListDueMinutesAsync() =>
         (await store.ListAsync(Backup, null, 100, Cancel)).Items.Select(e => (int)(e.Id.Due - Noon).TotalMinutes).Reverse().ToList();
 }

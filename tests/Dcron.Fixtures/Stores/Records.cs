@@ -33,7 +33,7 @@ internal static class Records
         new(job ?? Backup, after, through, reason, "* * * * *", "Europe/Berlin", at ?? through);
 
     /// <summary>Builds an attempt from text such as "Failed started output": an outcome, then optional flags.</summary>
-    public static AttemptRecord Said(string words) => Attempt(
+    public static AttemptRecord ParseAttempt(string words) => Attempt(
         Noon,
         outcome: Enum.Parse<Outcome>(words.Split(' ')[0]),
         started: words.Contains("started", StringComparison.Ordinal),

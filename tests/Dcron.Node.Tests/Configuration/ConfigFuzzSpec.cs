@@ -33,7 +33,7 @@ public sealed class ConfigFuzzSpec : IDisposable
         """,
     ];
 
-    private readonly Loading loading = new Loading().Config("single.conf").WithFile("node.conf", "");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("node.conf", "");
 
     public static TheoryData<string> Parsers => ["syntax", "settings"];
 
@@ -42,10 +42,10 @@ public sealed class ConfigFuzzSpec : IDisposable
     [Theory]
     [InlineData("syntax", 5000)]
     [InlineData("settings", 400)]
-    public Task Survives_fuzzing(string parser, int inputs) => FuzzerOf(parser).RunAsync(inputs);
+    public Task Survives_fuzzing(string parser, int inputs) => CreateFuzzer(parser).RunAsync(inputs);
 
     [Theory(Explicit = true), MemberData(nameof(Parsers))]
-    public Task Survives_fuzzing_for_longer(string parser) => FuzzerOf(parser).ExploreAsync(Parsers.Count);
+    public Task Survives_fuzzing_for_longer(string parser) => CreateFuzzer(parser).ExploreAsync(Parsers.Count);
 
     [Theory]
     [InlineData("99999999d")]
@@ -53,13 +53,13 @@ public sealed class ConfigFuzzSpec : IDisposable
     [InlineData("99999999999999999999999999999999s")]
     public void No_duration_overflows(string huge)
     {
-        var durations = ConfigLayers.References().Where(setting => Quantity.Duration(setting.Text ?? "") > TimeSpan.Zero).ToList();
+        var durations = ConfigLayers.LoadReferences().Where(setting => Quantity.Duration(setting.Text ?? "") > TimeSpan.Zero).ToList();
 
         Assert.NotEmpty(durations);
         Assert.All(durations, setting => Load($"{setting.Path} = {huge}"));
     }
 
-    private Fuzzer FuzzerOf(string parser) => Fuzzer.OfText(Files, parser == "syntax" ? Parse : Load);
+    private Fuzzer CreateFuzzer(string parser) => Fuzzer.ForText(Files, parser == "syntax" ? Parse : Load);
 
     // Akka parses the printed settings, so every accepted input must survive a round trip.
     private static bool Parse(string text) => IsAccepted(() =>

@@ -5,7 +5,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class CrontabKeysSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
@@ -41,8 +41,8 @@ public sealed class CrontabKeysSpec : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Linux");
         var config = loading.Set($"dcron.crontabs.system=[{loading.Folder}/, missing]", "dcron.crontabs.group=staging", "dcron.crontabs.sendmail=").Load();
 
-        Assert.Equal([loading.Folder, Path.GetFullPath("missing")], config.Crontabs.System.AsEnumerable());
-        Assert.True(config.Crontabs is { Group: "staging", Sendmail: null, Spool: null });
+        Assert.Equal([loading.Folder, Path.GetFullPath("missing")], config.Crontabs.SystemPaths.AsEnumerable());
+        Assert.True(config.Crontabs is { Group: "staging", Sendmail: null, SpoolDirectory: null });
         Assert.Contains("missing (dcron.crontabs) does not exist", Assert.Single(config.Warnings), StringComparison.Ordinal);
         Assert.False(ConfigReload.IsReloadable("dcron.crontabs.system"));
     }

@@ -2,7 +2,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ExecutorKeysSpec : IDisposable
 {
-    private readonly Loading loading = new Loading().Config("single.conf");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf");
 
     public void Dispose() => loading.Dispose();
 
@@ -40,7 +40,7 @@ public sealed class ExecutorKeysSpec : IDisposable
         Assert.SkipWhen(adopts && OperatingSystem.IsWindows(), "Windows refuses adopt");
         var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with { ShimProgram = ["dcrond", "shim"] };
 
-        Assert.Equal((adopts, TimeSpan.FromSeconds(graceSeconds)), (config.ActorSettings.Adopts, config.ActorSettings.ReturnGrace));
+        Assert.Equal((adopts, TimeSpan.FromSeconds(graceSeconds)), (config.ActorSettings.IsAdoptionEnabled, config.ActorSettings.ReturnGrace));
     }
 
     [Fact]
@@ -68,5 +68,5 @@ public sealed class ExecutorKeysSpec : IDisposable
 
     [Fact]
     public void Prints_the_labels_that_may_use_a_secret() =>
-        Assert.Contains("[\"team=db\"]", loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().Printed, StringComparison.Ordinal);
+        Assert.Contains("[\"team=db\"]", loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().MaskedHocon, StringComparison.Ordinal);
 }

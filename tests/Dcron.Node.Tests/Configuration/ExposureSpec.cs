@@ -6,7 +6,7 @@ namespace Dcron.Node.Tests.Configuration;
 [UnsupportedOSPlatform("windows")]
 public sealed class ExposureSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
@@ -23,7 +23,7 @@ public sealed class ExposureSpec : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix permissions");
         File.SetUnixFileMode(loading.Folder, (UnixFileMode)Convert.ToInt32(mode, 8));
 
-        var found = Exposure.Of(loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(), isRoot).ToList();
+        var found = Exposure.FindProblems(loading.Set([$"dcron.data-dir={loading.Folder}", .. settings.Split(' ')]).Load(), isRoot).ToList();
 
         if (remedy is null) Assert.Empty(found);
         else Assert.Contains(remedy, Assert.Single(found), StringComparison.Ordinal);

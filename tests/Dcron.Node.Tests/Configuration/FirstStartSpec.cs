@@ -11,67 +11,67 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class FirstStartSpec : IDisposable
 {
-    private const string Two = "# dcron:name=one\n0 1 * * * echo 1\n0 2 * * * echo 2\n";
+    private const string TwoJobCrontab = "# dcron:name=one\n0 1 * * * echo 1\n0 2 * * * echo 2\n";
 
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
     private readonly FakeClient client = new();
-    private Task schedulerWaitsFor = Task.CompletedTask;
+    private Task firstStartLoaded = Task.CompletedTask;
 
     public void Dispose() => loading.Dispose();
 
     [Fact]
     public async Task Loads_the_crontab_only_if_the_cluster_has_no_jobs()
     {
-        var start = Of(Two);
+        var start = CreateFirstStart(TwoJobCrontab);
         await start.LoadAsync(TestContext.Current.CancellationToken);
-        Assert.Equal(2, await CountAsync());
-        client.Forget(JobId.Of("one"));
+        Assert.Equal(2, await CountJobsAsync());
+        client.RemoveJob(JobId.Of("one"));
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(1, await CountAsync());
+        Assert.Equal(1, await CountJobsAsync());
     }
 
     [Fact]
     public async Task Resumes_an_interrupted_load()
     {
-        var start = Of(Two);
+        var start = CreateFirstStart(TwoJobCrontab);
         using var stopped = new CancellationTokenSource();
-        client.LosesAnAnswer = true;
+        client.LosesNextReply = true;
         var first = start.LoadAsync(stopped.Token);
-        await Until.TrueAsync("one job is there", async () => await CountAsync() == 1, () => "");
+        await Until.TrueAsync("one job is there", async () => await CountJobsAsync() == 1, () => "");
         await stopped.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
-        Assert.False(schedulerWaitsFor.IsCompleted);
+        Assert.False(firstStartLoaded.IsCompleted);
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(2, await CountAsync());
-        Assert.True(schedulerWaitsFor.IsCompleted);
+        Assert.Equal(2, await CountJobsAsync());
+        Assert.True(firstStartLoaded.IsCompleted);
         Assert.All(client.Commands, command => Assert.Equal(JobVersion.Absent, ((JobCommand.Put)command).Expected));
     }
 
     [Fact]
     public async Task An_unreadable_crontab_does_not_block_startup()
     {
-        var start = Of(Two);
+        var start = CreateFirstStart(TwoJobCrontab);
         File.Delete(Path.Combine(loading.Folder, "crontab"));
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(0, await CountAsync());
-        Assert.True(schedulerWaitsFor.IsCompleted);
+        Assert.Equal(0, await CountJobsAsync());
+        Assert.True(firstStartLoaded.IsCompleted);
     }
 
     [Fact]
     public async Task Loads_nothing_from_a_crontab_with_an_invalid_encoding()
     {
-        var start = Of(Two);
+        var start = CreateFirstStart(TwoJobCrontab);
         File.WriteAllBytes(Path.Combine(loading.Folder, "crontab"), System.Text.Encoding.Latin1.GetBytes("0 3 * * * sichern /srv/Größe\n"));
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(0, await CountAsync());
+        Assert.Equal(0, await CountJobsAsync());
     }
 
     [Theory]
@@ -83,20 +83,20 @@ public sealed class FirstStartSpec : IDisposable
         var authority = CertificateAuthority.Create("test", clock.GetUtcNow());
         using var key = CertificateAuthority.NewKey();
         using var own = authority.Issue(new PublicKey(key), new NodeIdentity("c1", "web", [role]), [], clock.GetUtcNow(), CertificateAuthority.Lifetime);
-        TrustFolder.Write(folder, new Issued(Pem.Of([own]), new ClusterTrust("c1", 1, Pem.Of([authority.Certificate]), []), []), key);
+        TrustFolder.Write(folder, new IssuedCertificate(Pem.Export([own]), new ClusterTrust("c1", 1, Pem.Export([authority.Certificate]), []), []), key);
 
-        await Of(Two, new TrustFolder(folder, [], CertificateAuthority.Lifetime, clock)).LoadAsync(TestContext.Current.CancellationToken);
+        await CreateFirstStart(TwoJobCrontab, new TrustFolder(folder, [], CertificateAuthority.Lifetime, clock)).LoadAsync(TestContext.Current.CancellationToken);
 
-        Assert.Equal(loaded, await CountAsync());
+        Assert.Equal(loaded, await CountJobsAsync());
     }
 
-    private FirstStart Of(string crontab, TrustFiles? trust = null)
+    private FirstStart CreateFirstStart(string crontab, TrustFiles? trust = null)
     {
         var file = Path.Combine(loading.Write("crontab", crontab).Folder, "crontab");
         var config = loading.Set($"dcron.data-dir={loading.Folder}", $"dcron.first-start.crontab={file}").Load();
-        schedulerWaitsFor = config.ActorSettings.FirstStartLoaded;
+        firstStartLoaded = config.ActorSettings.FirstStartLoaded;
         return new FirstStart(config with { TrustFiles = trust }, client, new FakeTimeProvider(), NullLogger<FirstStart>.Instance);
     }
 
-    private async Task<int> CountAsync() => (await client.ListJobsAsync(null, 10, TestContext.Current.CancellationToken)).Items.Length;
+    private async Task<int> CountJobsAsync() => (await client.ListJobsAsync(null, 10, TestContext.Current.CancellationToken)).Items.Length;
 }

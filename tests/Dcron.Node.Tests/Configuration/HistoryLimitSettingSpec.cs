@@ -2,7 +2,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class HistoryLimitSettingSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 

@@ -4,7 +4,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class HoconFileSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
@@ -22,7 +22,7 @@ public sealed class HoconFileSpec : IDisposable
 
     [Fact]
     public void Resolves_an_include_of_a_shipped_file_from_any_directory() =>
-        Assert.True(loading.WithFile("main.conf", "include \"single.conf\"").Load().StandsAlone);
+        Assert.True(loading.WithFile("main.conf", "include \"single.conf\"").Load().IsStandalone);
 
     [Fact]
     public void Reports_a_missing_include_at_its_position_in_the_including_file()
@@ -87,13 +87,13 @@ public sealed class HoconFileSpec : IDisposable
     public void A_list_is_extended_across_the_defaults_includes_and_files()
     {
         const string key = "dcron.executor.inherit-environment";
-        loading.Write("part.conf", $"{key} += A").Config("single.conf").WithFile("one.conf", "include \"part.conf\"")
+        loading.Write("part.conf", $"{key} += A").WithConfig("single.conf").WithFile("one.conf", "include \"part.conf\"")
             .WithFile("two.conf", $"{key} = ${{{key}}} [HOME]");
 
         Assert.Equal(["*", "A", "HOME"], loading.Load().Hocon.GetStringList(key));
     }
 
-    public static TheoryData<string, string, int, string> Excesses => new()
+    public static TheoryData<string, string, int, string> OversizedInputs => new()
     {
         { "", "a {", 100_000, "a key may have at most" },
         { "", "a.", 100_000, "a key may have at most" },
@@ -107,7 +107,7 @@ public sealed class HoconFileSpec : IDisposable
         { "", "# remark\n", 500_000, "at most 4 MiB" },
     };
 
-    [Theory, MemberData(nameof(Excesses))]
+    [Theory, MemberData(nameof(OversizedInputs))]
     public void Refuses_a_file_that_would_exhaust_time_memory_or_stack(string start, string repeated, int times, string problem)
     {
         loading.Write("empty.conf", "").WithFile("main.conf", start + string.Concat(Enumerable.Repeat(repeated, times)));

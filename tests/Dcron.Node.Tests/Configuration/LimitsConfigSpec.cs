@@ -6,14 +6,14 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class LimitsConfigSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
     [Fact]
     public void Defaults_to_no_concurrency_limits_with_runaway_protection_on()
     {
-        var settings = DcronSettings.From(loading.Config("single.conf").Load().Hocon);
+        var settings = DcronSettings.From(loading.WithConfig("single.conf").Load().Hocon);
 
         Assert.Empty(settings.Limits.All);
         Assert.Equal(new RunawayLimits(10, 1000), settings.Runaway);
@@ -24,7 +24,7 @@ public sealed class LimitsConfigSpec : IDisposable
     {
         var file = "dcron.limits { cluster = 40, labels { \"pool=db\" = 4, \"team=a.b\" = 7 } }";
 
-        var limits = DcronSettings.From(loading.Config("single.conf").WithFile("a.conf", file).Load().Hocon).Limits;
+        var limits = DcronSettings.From(loading.WithConfig("single.conf").WithFile("a.conf", file).Load().Hocon).Limits;
 
         Assert.Equal([(SlotLimits.AllJobs, 40), ("pool=db", 4), ("team=a.b", 7)], limits.All.OrderBy(l => l.Name, StringComparer.Ordinal));
         Assert.Contains(limits.Labels, l => l.Label == new JobLabel("team", "a.b"));
@@ -33,7 +33,7 @@ public sealed class LimitsConfigSpec : IDisposable
     [Fact]
     public void Reads_a_label_limit_from_a_command_line_option()
     {
-        var limits = DcronSettings.From(loading.Config("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon).Limits;
+        var limits = DcronSettings.From(loading.WithConfig("single.conf").Set("dcron.limits.labels.\"pool=db\"=4").Load().Hocon).Limits;
 
         Assert.Equal([("pool=db", 4)], limits.All);
     }
@@ -41,7 +41,7 @@ public sealed class LimitsConfigSpec : IDisposable
     [Fact]
     public void Rejects_a_set_option_that_assigns_a_whole_section() => Assert.StartsWith(
         "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys individually",
-        Assert.Single(loading.Config("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()), StringComparison.Ordinal);
+        Assert.Single(loading.WithConfig("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("dcron.limits.labels.pool = 4", "expected a label as name=value, in quotes")]

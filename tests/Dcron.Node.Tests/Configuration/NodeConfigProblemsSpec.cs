@@ -2,7 +2,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class NodeConfigProblemsSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
@@ -52,7 +52,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     public void Reports_all_problems_at_once_with_their_sources()
     {
         var problems = loading.WithFile("own.conf", "dcron.cluster.alone = on\ndcron.http.prt = 1\ndcron.node.name = \"a b\"")
-            .Environment("DCRON__LOG__FORMAT", "xml")
+            .WithVariable("DCRON__LOG__FORMAT", "xml")
             .Set("dcron.http.host=0.0.0.0")
             .Problems();
 
@@ -105,7 +105,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [Fact]
     public void Requires_seed_nodes_or_the_alone_setting()
     {
-        var problem = Assert.Single(loading.Config("executor.conf").Problems());
+        var problem = Assert.Single(loading.WithConfig("executor.conf").Problems());
 
         Assert.StartsWith("akka.cluster.seed-nodes: ", problem, StringComparison.Ordinal);
         Assert.Contains("dcron.cluster.alone = on", problem, StringComparison.Ordinal);
@@ -113,12 +113,12 @@ public sealed class NodeConfigProblemsSpec : IDisposable
 
     [Fact]
     public void Reports_a_missing_PostgreSQL_connection_string_once() =>
-        Assert.StartsWith("dcron.postgresql.connection-string: is not set", Assert.Single(loading.Config("postgresql.conf").Set("dcron.cluster.alone=on").Problems()), StringComparison.Ordinal);
+        Assert.StartsWith("dcron.postgresql.connection-string: is not set", Assert.Single(loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Problems()), StringComparison.Ordinal);
 
     [Fact]
     public void Reports_a_missing_file_with_the_searched_paths()
     {
-        var problem = Assert.Single(loading.Config("nowhere.conf").Problems());
+        var problem = Assert.Single(loading.WithConfig("nowhere.conf").Problems());
 
         Assert.StartsWith("--config nowhere.conf: file not found", problem, StringComparison.Ordinal);
         Assert.Contains(Path.Combine("hocon", "nowhere.conf"), problem, StringComparison.Ordinal);

@@ -4,7 +4,7 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class NodeConfigSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
@@ -13,7 +13,7 @@ public sealed class NodeConfigSpec : IDisposable
     {
         var config = loading.Load();
 
-        Assert.True(config.StandsAlone);
+        Assert.True(config.IsStandalone);
         Assert.Equal(["scheduler", "executor", "api"], config.Roles);
         Assert.Equal(new IPEndPoint(IPAddress.Loopback, 8080), config.Http);
         Assert.Equal(("127.0.0.1", 4053), (config.RemotingHost, config.RemotingPort));
@@ -32,8 +32,8 @@ public sealed class NodeConfigSpec : IDisposable
     {
         loading.WithFile("a.conf", "include \"single.conf\"\ndcron.http.port = 1\ndcron.data-dir = /a\ndcron.log.level = debug")
             .WithFile("b.conf", "dcron { http.port = 2, data-dir = /b }")
-            .Environment("DCRON__HTTP__PORT", "3")
-            .Environment("dcron__data_dir", "/env")
+            .WithVariable("DCRON__HTTP__PORT", "3")
+            .WithVariable("dcron__data_dir", "/env")
             .Set("dcron.http.port=4");
 
         var config = loading.Load();
@@ -113,7 +113,7 @@ public sealed class NodeConfigSpec : IDisposable
     {
         var config = loading.Set($"akka.cluster.seed-nodes={seeds}").Load();
 
-        Assert.False(config.StandsAlone);
+        Assert.False(config.IsStandalone);
         Assert.Equal(["akka.tcp://dcron@127.0.0.1:1", "akka.tcp://dcron@127.0.0.1:2"], config.Hocon.GetStringList("akka.cluster.seed-nodes"));
     }
 
@@ -133,7 +133,7 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Reads_Akka_settings_from_environment_variables()
     {
-        var config = loading.Environment("AKKA__REMOTE__DOT_NETTY__TCP__PORT", "5000").Environment("AKKA__CLUSTER__ROLES", "executor").Load();
+        var config = loading.WithVariable("AKKA__REMOTE__DOT_NETTY__TCP__PORT", "5000").WithVariable("AKKA__CLUSTER__ROLES", "executor").Load();
 
         Assert.Equal(5000, config.RemotingPort);
         Assert.Equal(["executor"], config.Roles);
@@ -141,7 +141,7 @@ public sealed class NodeConfigSpec : IDisposable
 
     [Fact]
     public void Ignores_unrelated_environment_variables() =>
-        Assert.Equal(8080, loading.Environment("DCRON_ENDPOINT", "http://x").Environment("PATH", "/bin").Load().Http.Port);
+        Assert.Equal(8080, loading.WithVariable("DCRON_ENDPOINT", "http://x").WithVariable("PATH", "/bin").Load().Http.Port);
 
     [Theory]
     [InlineData("4053", "")]
@@ -157,7 +157,7 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Strips_the_quotes_from_a_quoted_value()
     {
-        var config = loading.Config("postgresql.conf").Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"").Load();
+        var config = loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=\"Host=h;Password=p;Database=d\"").Load();
 
         Assert.Equal("Host=h;Password=p;Database=d", config.Journal!.ConnectionString);
         Assert.Equal("Host=h;Password=p;Database=d", config.History!.ConnectionString);
@@ -167,7 +167,7 @@ public sealed class NodeConfigSpec : IDisposable
 
     [Fact]
     public void Needs_no_store_without_the_scheduler_role() =>
-        Assert.Equal(["executor"], loading.Config("executor.conf").Config("postgresql.conf").Set("dcron.cluster.alone=on").Load().Roles);
+        Assert.Equal(["executor"], loading.WithConfig("executor.conf").WithConfig("postgresql.conf").Set("dcron.cluster.alone=on").Load().Roles);
 
     [Fact]
     public void Warns_about_an_unknown_Akka_key()

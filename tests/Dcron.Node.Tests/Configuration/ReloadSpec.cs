@@ -17,13 +17,13 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class ReloadSpec : IDisposable
 {
-    private const string Start = """
+    private const string InitialSettings = """
         dcron.node.tags { dc = eu, disk = ssd }
         dcron.limits { cluster = 5, labels { "pool=db" = 1 } }
         dcron.executor.allow-by-label { "team=web" { users = [web] } }
         """;
 
-    private readonly Loading loading = new Loading().Config("single.conf").WithFile("node.conf", Start).Set("dcron.executor.connectors=off");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("node.conf", InitialSettings).Set("dcron.executor.connectors=off");
     private readonly List<string> lines = [];
     private readonly NodeConfig started;
     private readonly LogLevels levels;
@@ -34,7 +34,7 @@ public sealed class ReloadSpec : IDisposable
     {
         started = loading.Load();
         levels = new LogLevels(started);
-        log = new LoggerConfiguration().MinimumLevel.ControlledBy(levels.Own).WriteTo.Sink(new Sink(lines)).CreateLogger();
+        log = new LoggerConfiguration().MinimumLevel.ControlledBy(levels.Application).WriteTo.Sink(new Sink(lines)).CreateLogger();
         reloader = new Reloader(started, loading.Load, levels, log);
     }
 
@@ -75,7 +75,7 @@ public sealed class ReloadSpec : IDisposable
     public void Logs_applied_and_restart_pending_settings_without_their_values()
     {
         var host = BuildHost();
-        const string edited = Start + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
+        const string edited = InitialSettings + "\ndcron.alerts.slack.url = \"http://127.0.0.1:1/SECRET\"\ndcron.http.port = 9\ndcron.scheduler.arm-ahead = 20s";
 
         Reload(edited);
         Reload(edited);
@@ -83,10 +83,10 @@ public sealed class ReloadSpec : IDisposable
         const string done = "Reloaded the configuration", pending = "Restart the node to apply dcron.http.port, dcron.scheduler.arm-ahead";
         Assert.Equal([$"{done} and applied dcron.alerts.slack.url", pending, $"{done}: no reloadable setting has changed", pending], lines);
         Assert.Equal((started.Http, TimeSpan.FromSeconds(15)), (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead));
-        Assert.Equal("15s", ConfigReload.AgreedOf(host.Value)["dcron.scheduler.arm-ahead"]);
+        Assert.Equal("15s", ConfigReload.GetAgreedSettings(host.Value)["dcron.scheduler.arm-ahead"]);
         Assert.Equal($"{pending}.", host.Value.ReloadProblem);
 
-        Reload(Start);
+        Reload(InitialSettings);
         Assert.Null(host.Value.ReloadProblem);
     }
 
@@ -104,7 +104,7 @@ public sealed class ReloadSpec : IDisposable
         Assert.All(["Reload failed", cause, other], part => Assert.Contains(part, Assert.Single(lines), StringComparison.Ordinal));
         Assert.Equal(started, host.Value with { ReloadProblem = null });
         Assert.Equal(started, BuildHost().Value with { ReloadProblem = null });
-        Assert.Equal(LogEventLevel.Information, levels.Own.MinimumLevel);
+        Assert.Equal(LogEventLevel.Information, levels.Application.MinimumLevel);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class ReloadSpec : IDisposable
     public void Publishes_a_rejected_reload_across_host_rebuilds_until_a_reload_succeeds()
     {
         BuildHost();
-        Reload(Start + "\ndcron.limits.cluster = \"password=SECRET\"");
+        Reload(InitialSettings + "\ndcron.limits.cluster = \"password=SECRET\"");
         var (actors, host) = (new ReloadedSettings(), BuildHost());
         var built = host.Value;
 
@@ -134,7 +134,7 @@ public sealed class ReloadSpec : IDisposable
         Assert.Same(started.Tags, rejected.Tags);
         Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
 
-        Reload(Start);
+        Reload(InitialSettings);
         ReloadHosting.Apply(built, host.Value, actors);
         Assert.Equal((rejected.Revision + 1, null), (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem));
         Assert.Null(BuildHost().Value.ReloadProblem);
@@ -169,11 +169,11 @@ public sealed class ReloadSpec : IDisposable
     [Fact]
     public void Logs_a_level_change_in_either_direction()
     {
-        Reload(Start + "\ndcron.log.level = error");
-        Assert.Equal((LogEventLevel.Error, LogEventLevel.Error), (levels.Own.MinimumLevel, levels.Akka.MinimumLevel));
-        Reload(Start + "\ndcron.log.level = debug");
+        Reload(InitialSettings + "\ndcron.log.level = error");
+        Assert.Equal((LogEventLevel.Error, LogEventLevel.Error), (levels.Application.MinimumLevel, levels.Akka.MinimumLevel));
+        Reload(InitialSettings + "\ndcron.log.level = debug");
 
-        Assert.Equal((LogEventLevel.Debug, LogEventLevel.Debug), (levels.Own.MinimumLevel, levels.Akka.MinimumLevel));
+        Assert.Equal((LogEventLevel.Debug, LogEventLevel.Debug), (levels.Application.MinimumLevel, levels.Akka.MinimumLevel));
         Assert.Equal(Enumerable.Repeat("Reloaded the configuration and applied dcron.log.level", 2), lines);
     }
 
@@ -182,11 +182,11 @@ public sealed class ReloadSpec : IDisposable
     {
         var (actors, host) = (new ReloadedSettings(), BuildHost());
 
-        Reload(Start + "\ndcron.log.level = debug");
+        Reload(InitialSettings + "\ndcron.log.level = debug");
         ReloadHosting.Apply(started, host.Value, actors);
         Assert.Equal((null, null, null), (actors.Profile.Value, actors.Limits.Value, actors.Runners.Value));
 
-        Reload(Start + "\ndcron.limits.cluster = 7\ndcron.executor.limits.cpu-time = 9s");
+        Reload(InitialSettings + "\ndcron.limits.cluster = 7\ndcron.executor.limits.cpu-time = 9s");
         ReloadHosting.Apply(started, host.Value, actors);
         Assert.Equal(("7", 7), (actors.Profile.Value!.Settings["dcron.limits.cluster"], actors.Limits.Value!.Cluster));
         Assert.Equal(9, actors.Runners.Value!.Limits.CpuSeconds);

@@ -5,20 +5,20 @@ namespace Dcron.Node.Tests.Configuration;
 
 public sealed class SecretsSpec : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose() => loading.Dispose();
 
     [Fact]
     public void Masks_passwords_when_printing_but_keeps_their_effective_values()
     {
-        var config = loading.Config("postgresql.conf")
+        var config = loading.WithConfig("postgresql.conf")
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=h;Username=u;Password=hunter2", "akka.remote.dot-netty.tcp.ssl.certificate.password=hunter2")
             .Set("akka.persistence.etcd.pasword=hunter2")
             .Load();
 
-        Assert.DoesNotContain("hunter2", config.Printed, StringComparison.Ordinal);
-        Assert.Contains("Host=h;Username=u;Password=***", config.Printed, StringComparison.OrdinalIgnoreCase);
+        Assert.DoesNotContain("hunter2", config.MaskedHocon, StringComparison.Ordinal);
+        Assert.Contains("Host=h;Username=u;Password=***", config.MaskedHocon, StringComparison.OrdinalIgnoreCase);
         Assert.Contains("hunter2", config.Journal!.ConnectionString, StringComparison.Ordinal);
         Assert.Contains("hunter2", config.Hocon.GetString("akka.persistence.journal.sql.connection-string"), StringComparison.Ordinal);
     }
@@ -26,7 +26,7 @@ public sealed class SecretsSpec : IDisposable
     [Fact]
     public void The_printed_configuration_round_trips()
     {
-        var printed = loading.Set("dcron.node.tags.dc=eu", "dcron.node.name=a").Load().Printed;
+        var printed = loading.Set("dcron.node.tags.dc=eu", "dcron.node.name=a").Load().MaskedHocon;
 
         var read = new Settings();
         read.Set(HoconFile.Read(printed, "printed"));

@@ -21,11 +21,11 @@ public sealed class ShippedFilesSpec
     [MemberData(nameof(Files))]
     public void Shipped_files_set_only_known_Akka_keys(string file)
     {
-        var akka = KnownKeys.OfAkka();
+        var akka = KnownKeys.ForAkka();
 
         var unknown = HoconFile.Load(file).Select(s => s.Path)
             .Where(p => p.StartsWith("akka.", StringComparison.Ordinal))
-            .Where(p => !akka.Knows(HoconPath.IsUnder(p, Dispatcher) ? DispatcherReference + p[Dispatcher.Length..] : p))
+            .Where(p => !akka.IsKnown(HoconPath.IsUnder(p, Dispatcher) ? DispatcherReference + p[Dispatcher.Length..] : p))
             .ToList();
 
         Assert.Empty(unknown);

@@ -14,12 +14,12 @@ public sealed class CertifySpec : IDisposable
     public async Task A_second_run_renews_with_the_same_CA_and_key()
     {
         await deployment.CertifyAsync("scheduler-1");
-        var before = (await deployment.Service("scheduler-1").LoadAsync()).Trust!;
+        var before = (await deployment.CreateComposeContainer("scheduler-1").LoadAsync()).Trust!;
         await deployment.CertifyAsync("scheduler-1");
-        var after = (await deployment.Service("scheduler-1").LoadAsync()).Trust!.Certificate;
+        var after = (await deployment.CreateComposeContainer("scheduler-1").LoadAsync()).Trust!.Certificate;
 
         Assert.NotEqual(before.Certificate.SerialNumber, after.SerialNumber);
-        Assert.Equal(NodeKeys.Of(before.Certificate), NodeKeys.Of(after));
+        Assert.Equal(NodeKeys.ExportPublicKey(before.Certificate), NodeKeys.ExportPublicKey(after));
         Assert.Null(before.Check(after).Refusal);
     }
 
@@ -29,7 +29,7 @@ public sealed class CertifySpec : IDisposable
         await deployment.CertifyAsync("a");
         File.Delete(Path.Combine(Folder, "authority.pem"));
 
-        Assert.Contains("authority.pem is missing", (await Deployment.DcrondAsync(["certify", Folder, "b"])).Error);
+        Assert.Contains("authority.pem is missing", (await Deployment.RunDcrondAsync(["certify", Folder, "b"])).Error);
         Assert.Equal(2, Directory.GetFiles(Folder).Length);
     }
 
@@ -54,7 +54,7 @@ public sealed class CertifySpec : IDisposable
     [InlineData("--address=two words")]
     public async Task Writes_nothing_if_any_name_is_invalid(string wrong)
     {
-        Assert.Equal(NodeExitCode.Usage, (await Deployment.DcrondAsync(["certify", Folder, "good", wrong])).Code);
+        Assert.Equal(NodeExitCode.Usage, (await Deployment.RunDcrondAsync(["certify", Folder, "good", wrong])).Code);
         Assert.False(Directory.Exists(Folder));
     }
 
@@ -66,7 +66,7 @@ public sealed class CertifySpec : IDisposable
     {
         await deployment.CertifyAsync("executor-*");
 
-        var refused = await Assert.ThrowsAsync<ConfigException>(() => deployment.Service("executor").LoadAsync(setting));
+        var refused = await Assert.ThrowsAsync<ConfigException>(() => deployment.CreateComposeContainer("executor").LoadAsync(setting));
 
         Assert.Contains(problem, string.Concat(refused.Problems));
     }
@@ -75,32 +75,32 @@ public sealed class CertifySpec : IDisposable
     public async Task A_wildcard_covers_no_node_with_other_roles_and_never_applies_to_joined_nodes()
     {
         await deployment.CertifyAsync("executor-*");
-        var shared = (await deployment.Service("executor").LoadAsync("dcron.trust.nodes.executor-boss=api")).Trust!.Identity;
+        var shared = (await deployment.CreateComposeContainer("executor").LoadAsync("dcron.trust.nodes.executor-boss=api")).Trust!.Identity;
 
-        Assert.Equal((true, false, false), (shared.Covers("executor-7"), shared.Covers("executor-boss"), shared.Covers("executors")));
-        Assert.False(new NodeIdentity("c1", "executor-*", ["executor"]).Covers("executor-7"));
+        Assert.Equal((true, false, false), (shared.AllowsNodeName("executor-7"), shared.AllowsNodeName("executor-boss"), shared.AllowsNodeName("executors")));
+        Assert.False(new NodeIdentity("c1", "executor-*", ["executor"]).AllowsNodeName("executor-7"));
     }
 
     [Fact]
     public async Task A_shared_certificate_contains_no_server_names()
     {
         await deployment.CertifyAsync("executor-*", "--address=cron.example.org");
-        var shared = (await deployment.Service("executor").LoadAsync()).Trust!.Certificate;
+        var shared = (await deployment.CreateComposeContainer("executor").LoadAsync()).Trust!.Certificate;
 
-        Assert.DoesNotContain(["cron.example.org", "localhost", "127.0.0.1"], host => NodeCredentials.Names(shared, host));
+        Assert.DoesNotContain(["cron.example.org", "localhost", "127.0.0.1"], host => NodeCredentials.MatchesHost(shared, host));
     }
 
     [Fact]
     public void Lists_the_newest_shared_certificate_regardless_of_report_order()
     {
         var now = DateTimeOffset.UnixEpoch;
-        var renewed = Note(Note(new TrustState(new ClusterTrust("own", 0, "", []), [], []), "old", 1), "new", 2);
+        var renewed = RecordCertificate(RecordCertificate(new TrustState(new ClusterTrust("own", 0, "", []), [], []), "old", 1), "new", 2);
 
         Assert.Equal("new", Assert.Single(renewed.Cluster.Nodes).Key);
-        Assert.Same(renewed, Note(renewed, "old", 1));
+        Assert.Same(renewed, RecordCertificate(renewed, "old", 1));
 
-        TrustState Note(TrustState book, string key, int days) =>
-            TrustRules.Note(book, new TrustedNode("executor-*", key, ["executor"], "", ""), new SeenCertificate(key, key, "ca", now.AddDays(days), "ca"), now);
+        TrustState RecordCertificate(TrustState state, string key, int days) =>
+            TrustRules.RecordNodeReport(state, new TrustedNode("executor-*", key, ["executor"], "", ""), new SeenCertificate(key, key, "ca", now.AddDays(days), "ca"), now);
     }
 
     public void Dispose() => deployment.Dispose();

@@ -15,11 +15,11 @@ public sealed class ManifestsSpec
     public async Task Pods_are_secured_nodes_with_matching_ports_and_grace_periods()
     {
         using var deployment = new Deployment("kubernetes");
-        await deployment.CertifyAsTheManualSaysAsync();
+        await deployment.RunDocumentedCertifyCommandsAsync();
         var set = All<V1StatefulSet>().Single();
         var executor = await CheckAsync(Executor, $"{All<V1Deployment>().Single().Name()}-6f7d9c5b8-x2x7k");
 
-        Assert.True(executor is { FindsSeeds: true, StandsAlone: false, Roles: ["executor"] });
+        Assert.True(executor is { DiscoversSeeds: true, IsStandalone: false, Roles: ["executor"] });
         var memory = Executor.Spec.Containers[0].Resources.Limits["memory"].ToInt64();
         Assert.InRange(executor.Hocon.GetByteSize("dcron.executor.limits.memory")!.Value, 1, memory * 3 / 4);
         Assert.Equal(3, set.Spec.Replicas);
@@ -27,19 +27,19 @@ public sealed class ManifestsSpec
         for (var i = 0; i < set.Spec.Replicas; i++)
         {
             var scheduler = await CheckAsync(Scheduler, $"{set.Name()}-{i}");
-            Assert.True(scheduler is { KeepsList: true, FindsSeeds: false, Roles: ["scheduler", "api"] });
-            Assert.Equal($"{scheduler.Name}.{set.Spec.ServiceName}", NodeAddress.HostOf(scheduler.Given));
+            Assert.True(scheduler is { UsesMembershipTable: true, DiscoversSeeds: false, Roles: ["scheduler", "api"] });
+            Assert.Equal($"{scheduler.Name}.{set.Spec.ServiceName}", NodeAddress.GetAdvertisedHost(scheduler.Given));
             Assert.Null(executor.Trust!.Check(scheduler.Trust!.Certificate, host: "dcron.dcron.svc").Refusal);
         }
 
-        Assert.False(NodeCredentials.Names(executor.Trust!.Certificate, "dcron.dcron.svc"));
+        Assert.False(NodeCredentials.MatchesHost(executor.Trust!.Certificate, "dcron.dcron.svc"));
 
         async Task<NodeConfig> CheckAsync(V1PodTemplateSpec pod, string name)
         {
-            var (config, container) = (await deployment.Pod(pod, name).LoadAsync(), pod.Spec.Containers[0]);
+            var (config, container) = (await deployment.CreatePodContainer(pod, name).LoadAsync(), pod.Spec.Containers[0]);
             CheckNode(config, pod.Spec.TerminationGracePeriodSeconds!.Value);
             (string, int)[] opened = [("https", config.Http.Port), ("remoting", config.RemotingPort), ("probes", config.Hocon.GetInt("dcron.probes.port"))];
-            Assert.Equal(config.Has("api") ? opened : opened[1..], container.Ports.Select(port => (port.Name, port.ContainerPort)));
+            Assert.Equal(config.HasRole("api") ? opened : opened[1..], container.Ports.Select(port => (port.Name, port.ContainerPort)));
             Assert.Single(All<V1PodDisruptionBudget>(), budget => budget.Spec.Selector.MatchLabels.All(pod.Metadata.Labels.Contains));
             return config;
         }
@@ -68,12 +68,12 @@ public sealed class ManifestsSpec
         foreach (var seed in executor.Seeds)
         {
             var scheduler = await CheckAsync(seed.Split(':')[0]);
-            Assert.Equal((seed, true), (scheduler.RemotingAddress, scheduler.KeepsList));
+            Assert.Equal((seed, true), (scheduler.RemotingAddress, scheduler.UsesMembershipTable));
         }
 
         async Task<NodeConfig> CheckAsync(string name)
         {
-            var (config, service) = (await deployment.Service(name).LoadAsync(), Compose["services"][name]);
+            var (config, service) = (await deployment.CreateComposeContainer(name).LoadAsync(), Compose["services"][name]);
             CheckNode(config, long.Parse($"{service["stop_grace_period"]}".TrimEnd('s')));
             Assert.Contains($":{config.Hocon.GetInt("dcron.probes.port")}/health/ready", $"{service["healthcheck"]["test"]}");
             return config;
@@ -90,10 +90,10 @@ public sealed class ManifestsSpec
     [Fact]
     public void Kubernetes_discovery_never_bootstraps_a_cluster()
     {
-        using var api = new Loading().Set("dcron.cluster.kubernetes.selector=app=dcron", "akka.cluster.roles=api", "dcron.cluster.alone=on");
-        using var onSqlite = new Loading().Config("scheduler.conf").Set("dcron.cluster.kubernetes.selector=app=dcron");
+        using var api = new TestConfigLoader().Set("dcron.cluster.kubernetes.selector=app=dcron", "akka.cluster.roles=api", "dcron.cluster.alone=on");
+        using var onSqlite = new TestConfigLoader().WithConfig("scheduler.conf").Set("dcron.cluster.kubernetes.selector=app=dcron");
 
-        Assert.False(api.Load().StandsAlone);
+        Assert.False(api.Load().IsStandalone);
         Assert.Contains("akka.cluster.seed-nodes", Assert.Single(onSqlite.Problems()));
     }
 

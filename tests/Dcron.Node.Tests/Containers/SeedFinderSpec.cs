@@ -14,7 +14,7 @@ public sealed class SeedFinderSpec
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         listener.Start();
         var (old, starting) = ($"{listener.LocalEndpoint}", $"127.0.0.1:{FreePorts.Next()}");
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
         var config = loading.Load();
         var finder = new SeedFinder(
             config.Seeds, config.Trust, () => Task.FromResult<IReadOnlyList<string>>([old, starting]), Logger.None, TimeProvider.System);

@@ -11,8 +11,8 @@ public sealed class ConnectionRulesSpec
     [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
     public void A_node_that_must_be_a_member_loads_but_rejects_link_mode(string setting, string why)
     {
-        using var loading = new Loading().Config("executor.conf").Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
-        Assert.Contains(why, ConnectionRules.WhyMember(loading.Load().Given));
+        using var loading = new TestConfigLoader().WithConfig("executor.conf").Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);
+        Assert.Contains(why, ConnectionRules.WhyMustBeMember(loading.Load().Given));
         Assert.Contains(why, Assert.Single(loading.Set("dcron.node.connection=link").Problems()));
     }
 
@@ -21,7 +21,7 @@ public sealed class ConnectionRulesSpec
     [InlineData("on", false)]
     public void A_scheduler_node_with_Akka_TLS_does_not_accept_links(string tls, bool takes)
     {
-        using var loading = new Loading().Set($"akka.remote.dot-netty.tcp.enable-ssl={tls}");
-        Assert.Equal(takes, DcronSettings.From(loading.Load().Hocon).TakesLinks);
+        using var loading = new TestConfigLoader().Set($"akka.remote.dot-netty.tcp.enable-ssl={tls}");
+        Assert.Equal(takes, DcronSettings.From(loading.Load().Hocon).AcceptsLinks);
     }
 }

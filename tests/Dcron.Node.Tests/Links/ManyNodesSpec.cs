@@ -5,7 +5,7 @@ namespace Dcron.Node.Tests.Links;
 
 public sealed class ManyNodesSpec : ApiSpec
 {
-    private static readonly ImmutableArray<NodeView> Many =
+    private static readonly ImmutableArray<NodeView> ManyNodes =
     [
         .. from i in Enumerable.Range(0, 5000)
            let tags = ImmutableSortedDictionary<string, string>.Empty.Add("dc", i % 2 == 0 ? "eu" : "us").Add("rack", $"{i / 2}")
@@ -23,7 +23,7 @@ public sealed class ManyNodesSpec : ApiSpec
     [InlineData("q=nobody", "")]
     public async Task Finds_nodes_among_thousands(string query, string names)
     {
-        Client.Nodes = Client.Nodes.AddRange(Many);
+        Client.Nodes = Client.Nodes.AddRange(ManyNodes);
         var found = (await Host.GetAsync($"/api/nodes?{query}")).Json.GetProperty("items").EnumerateArray().Select(node => node.GetProperty("name"));
         Assert.Equal(names, string.Join(' ', found));
     }
@@ -31,7 +31,7 @@ public sealed class ManyNodesSpec : ApiSpec
     [Fact]
     public async Task Counts_nodes_grouped_by_a_tag()
     {
-        Client.Nodes = Client.Nodes.AddRange(Many);
+        Client.Nodes = Client.Nodes.AddRange(ManyNodes);
         var groups = (await Host.GetAsync("/api/node-groups?by=dc")).Json.GetProperty("items").EnumerateArray();
         Assert.Equal(
             ["eu 2501 2501 0 2501 2 0", "us 2500 2499 0 2500 0 0", " 1 0 0 0 0 0"],

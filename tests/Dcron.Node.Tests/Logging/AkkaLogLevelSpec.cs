@@ -19,7 +19,7 @@ public sealed class AkkaLogLevelSpec
     [Fact]
     public async Task Debug_events_reach_the_logger_only_while_the_level_is_debug()
     {
-        using var loading = new Loading().Config("single.conf");
+        using var loading = new TestConfigLoader().WithConfig("single.conf");
         var (config, sink) = (new Reloadable<NodeConfig>(loading.Load()), new Sink());
         await using var log = new LoggerConfiguration().MinimumLevel.Debug().WriteTo.Sink(sink).CreateLogger();
         var builder = Host.CreateEmptyApplicationBuilder(null);

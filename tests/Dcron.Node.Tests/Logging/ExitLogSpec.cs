@@ -8,7 +8,7 @@ namespace Dcron.Node.Tests.Logging;
 
 public sealed class ExitLogSpec : IDisposable
 {
-    private readonly Loading loading = new Loading().Config("single.conf");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf");
 
     public void Dispose() => loading.Dispose();
 
@@ -20,7 +20,7 @@ public sealed class ExitLogSpec : IDisposable
         var sink = new Sink();
         using var log = new LoggerConfiguration().WriteTo.Sink(sink).CreateLogger();
 
-        var code = NodeLifecycle.ExitCodeOf(CoordinatedShutdown.ClusterDowningReason.Instance, cause, loading.Load(), log);
+        var code = NodeLifecycle.ReportExit(CoordinatedShutdown.ClusterDowningReason.Instance, cause, loading.Load(), log);
 
         Assert.Equal(NodeExitCode.Downed, code);
         Assert.StartsWith(line, Assert.Single(sink.Lines), StringComparison.Ordinal);

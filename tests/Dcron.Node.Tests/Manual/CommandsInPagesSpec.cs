@@ -8,8 +8,8 @@ namespace Dcron.Node.Tests.Manual;
 /// <summary>Checks that the commands in the documentation are accepted by the programs they name.</summary>
 public sealed partial class CommandsInPagesSpec
 {
-    private static readonly Terminal Nowhere = new(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
-    private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.Build(Nowhere);
+    private static readonly Terminal NullTerminal = new(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
+    private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.Build(NullTerminal);
 
     // As in the program, where "@daily" is a schedule and not a response file.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
@@ -20,7 +20,7 @@ public sealed partial class CommandsInPagesSpec
         var calls = (
             from page in Page.All
             from block in page.Blocks
-            from Match call in Call().Matches(block.Text.Replace("\\\n", " ", StringComparison.Ordinal))
+            from Match call in CommandInExample().Matches(block.Text.Replace("\\\n", " ", StringComparison.Ordinal))
             select (Page: page, Words: ShellWords.Split(call.Groups["call"].Value, out _))).ToList();
 
         Assert.True(calls.Count > 20, $"Only {calls.Count} calls were found.");
@@ -34,9 +34,9 @@ public sealed partial class CommandsInPagesSpec
     [Fact]
     public void Every_dcron_command_and_option_in_the_text_exists() => Page.AssertNone(
         from page in Page.All
-        from code in page.Codes
+        from code in page.CodeSpans
         from call in code.Split(" | ")
-        where Named().IsMatch(call) && call != "dcron help all" && !Knows(call.Split(" -- ")[0].Split(' ')[1..])
+        where InlineCommand().IsMatch(call) && call != "dcron help all" && !CommandAndOptionsExist(call.Split(" -- ")[0].Split(' ')[1..])
         select $"{page}: {code}");
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed partial class CommandsInPagesSpec
             select $"{page}: {call.Value}");
     }
 
-    private static bool Knows(string[] words)
+    private static bool CommandAndOptionsExist(string[] words)
     {
         Command command = Dcron;
         var options = Dcron.Options.ToList();
@@ -76,10 +76,10 @@ public sealed partial class CommandsInPagesSpec
         @"(?=(?<call>([^\n'""#)$]|'[^']*'|""[^""]*""|\$\([^)]*\)|\$|(?<! )#)+))";
 
     [GeneratedRegex(CallPattern, Options | RegexOptions.Multiline, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Call();
+    private static partial Regex CommandInExample();
 
     [GeneratedRegex("^dcron (?!is ready)", Options, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Named();
+    private static partial Regex InlineCommand();
 
     [GeneratedRegex(@"(?<= |\[|^)--?[a-z][a-z-]*", Options, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex OptionName();

@@ -11,7 +11,7 @@ namespace Dcron.Node.Tests.Manual;
 /// <summary>Checks docs/reference/http-api.md against the implementation.</summary>
 public sealed partial class HttpApiPageSpec : ApiSpec
 {
-    private static readonly string Text = Page.Of("docs/reference/http-api.md").Text;
+    private static readonly string Text = Page.Load("docs/reference/http-api.md").Text;
 
     [Fact]
     public void The_list_of_problem_kinds_is_complete() =>
@@ -35,7 +35,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
     [Fact]
     public async Task The_API_accepts_the_example_job_documents()
     {
-        var bodies = Put().Matches(Text);
+        var bodies = PutExample().Matches(Text);
 
         Assert.Equal(2, bodies.Count);
         foreach (Match body in bodies) Assert.Equal(201, (await Host.PutJobAsync(body.Groups["name"].Value, body.Groups["body"].Value)).Status);
@@ -45,5 +45,5 @@ public sealed partial class HttpApiPageSpec : ApiSpec
         @"-X PUT \S+/jobs/(?<name>\S+) [^']*('[^']*' [^']*)*'Content-Type: application/json'[^']*-d '(?<body>[^']*)'";
 
     [GeneratedRegex(PutPattern, RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Put();
+    private static partial Regex PutExample();
 }

@@ -13,35 +13,35 @@ public sealed partial class NamesInPagesSpec
     [Fact]
     public void Every_relative_link_resolves() => Page.AssertNone(
         from page in Page.All
-        from target in page.Targets
+        from target in page.LinkTargets
         where !target.Contains("://", StringComparison.Ordinal)
         let parts = target.Split('#')
         let path = parts[0].Length == 0 ? page.Path : Path.Combine(Path.GetDirectoryName(page.Path)!, parts[0])
-        where !Exists(path) || (parts.Length > 1 && !Page.Of(path).Anchors.Contains(parts[1]))
+        where !Exists(path) || (parts.Length > 1 && !Page.Load(path).Anchors.Contains(parts[1]))
         select $"{page}: {target}");
 
     [Fact]
     public void Every_mentioned_file_and_directory_exists() => Page.AssertNone(
         from page in Page.All
-        from code in page.Codes
-        where (InRepository().IsMatch(code) && !Exists(code)) || (SourceFile().IsMatch(code) && !FileNames.Contains(code))
+        from code in page.CodeSpans
+        where (RepositoryPath().IsMatch(code) && !Exists(code)) || (SourceFile().IsMatch(code) && !FileNames.Contains(code))
         select $"{page}: {code}");
 
     [Fact]
     public void Every_mentioned_spec_exists() => Page.AssertNone(
         from page in Page.All
-        from code in page.Codes
+        from code in page.CodeSpans
         where Spec().IsMatch(code) && !FileNames.Contains(code + ".cs")
         select $"{page}: {code}");
 
     [Fact]
     public void Every_mentioned_setting_exists()
     {
-        var settings = ConfigLayers.References().Select(setting => setting.Path).Concat(Hocon.Settings.Aliases.Keys).ToList();
+        var settings = ConfigLayers.LoadReferences().Select(setting => setting.Path).Concat(Hocon.Settings.Aliases.Keys).ToList();
 
         Page.AssertNone(
             from page in Page.All
-            from code in page.Codes
+            from code in page.CodeSpans
             where !SourceFile().IsMatch(code)
             from Match key in Setting().Matches(code)
             let path = key.Value.TrimEnd('.')
@@ -54,7 +54,7 @@ public sealed partial class NamesInPagesSpec
     private const RegexOptions Options = RegexOptions.ExplicitCapture;
 
     [GeneratedRegex(@"^(src|tests|bench|docs|hocon|packaging)/[\w./-]*$", Options, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex InRepository();
+    private static partial Regex RepositoryPath();
 
     [GeneratedRegex(@"^\w[\w.-]*\.(cs|razor|css|proto|props|csproj)$", Options, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex SourceFile();

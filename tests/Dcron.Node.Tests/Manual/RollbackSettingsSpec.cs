@@ -19,14 +19,14 @@ public sealed class RollbackSettingsSpec
             .TakeWhile(line => !line.StartsWith('[') || string.CompareOrdinal(line, $"[{release}]") <= 0).ToHashSet();
         var listed = File.ReadLines(Repository.PathOf("docs/operate/upgrades.md")).Select(line => line.Split('|', StringSplitOptions.TrimEntries))
             .Where(cells => cells is ["", [>= '0' and <= '9', '.', ..], _, _, ""] && string.CompareOrdinal(cells[1], release) > 0)
-            .SelectMany(cells => ListedIn(cells[2].Trim('`'), cells[3])).ToList();
-        var current = ConfigLayers.References().Select(setting => setting.Path).Where(path => HoconPath.IsUnder(path, "dcron"))
+            .SelectMany(cells => ParseListedSettings(cells[2].Trim('`'), cells[3])).ToList();
+        var current = ConfigLayers.LoadReferences().Select(setting => setting.Path).Where(path => HoconPath.IsUnder(path, "dcron"))
             .Concat(ChannelField.All.Select(field => $"{Channel}.{field.Key}"));
 
         Assert.DoesNotContain(current, path => !known.Contains(path) && !listed.Exists(entry => path == entry || HoconPath.IsUnder(path, entry)));
     }
 
-    private static IEnumerable<string> ListedIn(string section, string text) => text == "All"
+    private static IEnumerable<string> ParseListedSettings(string section, string text) => text == "All"
         ? [section]
         : text.Split("In a channel:").SelectMany(
             (part, number) => part.Split('`').Where((_, index) => index % 2 == 1).Select(key => $"{(number == 0 ? section : Channel)}.{key}"));

@@ -20,7 +20,7 @@ public sealed class PortabilitySpec
     [InlineData("2.38", true)]
     public void Packing_refuses_a_library_that_needs_a_later_glibc(string version, bool isRefused)
     {
-        using var loading = new Loading().Write("libnative.so", $"\0GLIBC_2.2.5\0GLIBC_{version}\0");
+        using var loading = new TestConfigLoader().Write("libnative.so", $"\0GLIBC_2.2.5\0GLIBC_{version}\0");
 
         var refusal = Record.Exception(() => GlibcVersions.Check(loading.Folder));
 

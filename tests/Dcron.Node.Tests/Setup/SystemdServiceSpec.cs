@@ -11,7 +11,7 @@ public sealed class SystemdServiceSpec : IDisposable
 {
     private const string Unit = "etc/systemd/system/dcrond.service";
 
-    private readonly Loading files = new();
+    private readonly TestConfigLoader files = new();
     private readonly FakeMachine machine;
 
     public SystemdServiceSpec()
@@ -32,26 +32,26 @@ public sealed class SystemdServiceSpec : IDisposable
     public async Task Install_stops_cron_last_and_uninstall_restores_everything(string state, string restoring)
     {
         machine.Units["cron.service"] = machine.Units["crond.service"] = $"Id=crond.service\nLoadState=loaded\nActiveState={state}";
-        var before = Entries();
+        var before = ListFiles();
 
         var plan = await PlanAsync(replacesCron: true);
-        Assert.Equal(before, Entries());
+        Assert.Equal(before, ListFiles());
         Assert.Equal("daemon-reload, enable dcrond.service, restart dcrond.service, mask --now crond.service", await ApplyAsync(plan));
 
-        var unit = await File.ReadAllTextAsync(machine.PathOf(Unit), TestContext.Current.CancellationToken);
+        var unit = await File.ReadAllTextAsync(machine.ResolvePath(Unit), TestContext.Current.CancellationToken);
         Assert.Contains("SPOOL=/var/spool/cron\nEnvironment=DCRON__CRONTABS__FLAVOR=cronie\n", unit, StringComparison.Ordinal);
         Assert.DoesNotContain("=network-online.target", unit, StringComparison.Ordinal);
-        Assert.Equal("/opt/dcron/dcrond/dcrond", new FileInfo(machine.PathOf("usr/local/bin/crontab")).LinkTarget);
-        Assert.Equal((UnixFileMode)0b111_101_101, File.GetUnixFileMode(machine.PathOf($"opt/dcron/dcrond-{Release.Version}/dcrond")));
-        Assert.DoesNotContain("journal.db", Entries(), StringComparison.Ordinal);
+        Assert.Equal("/opt/dcron/dcrond/dcrond", new FileInfo(machine.ResolvePath("usr/local/bin/crontab")).LinkTarget);
+        Assert.Equal((UnixFileMode)0b111_101_101, File.GetUnixFileMode(machine.ResolvePath($"opt/dcron/dcrond-{Release.Version}/dcrond")));
+        Assert.DoesNotContain("journal.db", ListFiles(), StringComparison.Ordinal);
 
         // An upgrade needs no option, and must remember cron's original state.
         machine.Units.Clear();
         await ApplyAsync(await PlanAsync(replacesCron: false));
-        Assert.Equal(unit, await File.ReadAllTextAsync(machine.PathOf(Unit), TestContext.Current.CancellationToken));
+        Assert.Equal(unit, await File.ReadAllTextAsync(machine.ResolvePath(Unit), TestContext.Current.CancellationToken));
 
         Assert.Equal($"daemon-reload, disable --now dcrond.service, {restoring}, daemon-reload", await ApplyAsync(new SystemdService(machine).PlanUninstall()));
-        Assert.Equal(before, Entries());
+        Assert.Equal(before, ListFiles());
     }
 
     [Fact]
@@ -59,9 +59,9 @@ public sealed class SystemdServiceSpec : IDisposable
     {
         machine.Units["crond.service"] = "Id=crond.service\nLoadState=loaded\nActiveState=active";
         Assert.DoesNotContain("crond.service", (await ApplyAsync(await PlanAsync(replacesCron: false))).Split(' ', ','));
-        Assert.False(Path.Exists(machine.PathOf("usr/local/bin/crontab")));
+        Assert.False(Path.Exists(machine.ResolvePath("usr/local/bin/crontab")));
 
-        machine.Failing = "restart";
+        machine.FailingCommand = "restart";
         var failure = await Assert.ThrowsAsync<StartException>(async () => await ApplyAsync(await PlanAsync(replacesCron: true)));
 
         Assert.StartsWith("Step 3 failed", failure.Message, StringComparison.Ordinal);
@@ -98,7 +98,7 @@ public sealed class SystemdServiceSpec : IDisposable
         return string.Join(", ", machine.Calls);
     }
 
-    private string Entries() => string.Join('\n', Directory.GetFileSystemEntries(machine.Root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal));
+    private string ListFiles() => string.Join('\n', Directory.GetFileSystemEntries(machine.Root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal));
 
     private sealed class FakeMachine(string root) : SystemdMachine(new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddSeconds(10)), root)
     {
@@ -106,13 +106,13 @@ public sealed class SystemdServiceSpec : IDisposable
 
         public List<string> Calls { get; } = [];
 
-        public string? Failing { get; set; }
+        public string? FailingCommand { get; set; }
 
         public override Task<string> RunAsync(string[] command, CancellationToken cancel)
         {
             if (command[1] == "show") return Task.FromResult(Units.GetValueOrDefault(command[^1], "LoadState=not-found\nFragmentPath="));
             Calls.Add(string.Join(' ', command[1..]));
-            return command[1] == Failing ? throw new IOException("it failed") : Task.FromResult("");
+            return command[1] == FailingCommand ? throw new IOException("it failed") : Task.FromResult("");
         }
     }
 }

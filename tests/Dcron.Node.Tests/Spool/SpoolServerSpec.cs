@@ -16,13 +16,13 @@ public sealed class SpoolServerSpec : IDisposable
 
     private readonly FakeTimeProvider clock = new();
     private readonly string folder;
-    private readonly Account me;
+    private readonly Account currentUser;
 
     public SpoolServerSpec()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The crontab command exists only on Linux.");
         folder = Directory.CreateTempSubdirectory().FullName;
-        me = Account.FindNodesOwn()!;
+        currentUser = Account.FindNodeUser()!;
     }
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
@@ -36,7 +36,7 @@ public sealed class SpoolServerSpec : IDisposable
     [Fact]
     public void Like_cronie_admits_only_root_until_a_rule_file_exists()
     {
-        var (spool, user) = (new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false }, me with { Name = "ada" });
+        var (spool, user) = (new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false }, currentUser with { Name = "ada" });
         Assert.Equal(SpoolCode.NotAllowed, spool.Perform(user, new(SpoolCode.Check)).Code);
 
         File.WriteAllText(Path.Combine(folder, "cron.deny"), "");
@@ -52,7 +52,7 @@ public sealed class SpoolServerSpec : IDisposable
 
         Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.Replace, content))).Code);
 
-        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder, me.Name)));
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder, currentUser.Name)));
         Assert.Equal(content, CrontabContent.WithoutHeader((await SendAsync(new(SpoolCode.Read))).Content));
         Assert.Equal(SpoolCode.Ok, (await SendAsync(new(SpoolCode.Remove))).Code);
         Assert.Equal(SpoolCode.NoCrontab, (await SendAsync(new(SpoolCode.Read))).Code);
@@ -121,7 +121,7 @@ public sealed class SpoolServerSpec : IDisposable
     [Fact]
     public void Does_not_start_for_a_custom_spool_or_a_missing_socket_directory()
     {
-        Assert.Null(SpoolServer.Start(new CrontabSettings { Spool = folder }, Logger.None, clock));
+        Assert.Null(SpoolServer.Start(new CrontabSettings { SpoolDirectory = folder }, Logger.None, clock));
         Assert.Null(SpoolServer.Start(Path.Combine(folder, "missing", "sock"), Folder, Logger.None, clock));
     }
 
@@ -136,7 +136,7 @@ public sealed class SpoolServerSpec : IDisposable
         if (allow is not null) File.WriteAllText(Path.Combine(folder, "cron.allow"), allow);
         if (deny is not null) File.WriteAllText(Path.Combine(folder, "cron.deny"), deny);
 
-        Assert.Equal(isAllowed ? SpoolCode.Ok : SpoolCode.NotAllowed, Folder.Perform(me with { Name = user }, new(SpoolCode.Replace, Line)).Code);
+        Assert.Equal(isAllowed ? SpoolCode.Ok : SpoolCode.NotAllowed, Folder.Perform(currentUser with { Name = user }, new(SpoolCode.Replace, Line)).Code);
         Assert.Equal(isAllowed, File.Exists(Path.Combine(folder, user)));
     }
 

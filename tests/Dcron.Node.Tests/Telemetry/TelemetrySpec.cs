@@ -10,15 +10,15 @@ namespace Dcron.Node.Tests.Telemetry;
 /// <summary>Covers telemetry settings and log export. PodsSpec covers the traces and metrics of real nodes.</summary>
 public sealed class TelemetrySpec
 {
-    private const string Otlp = "OTEL_EXPORTER_OTLP_", Variable = $"{Otlp}ENDPOINT=http://v", Setting = "endpoint=http://s/otlp/";
+    private const string Otlp = "OTEL_EXPORTER_OTLP_", EndpointVariable = $"{Otlp}ENDPOINT=http://v", EndpointSetting = "endpoint=http://s/otlp/";
 
     [Theory]
     [InlineData("  ")]
-    [InlineData("  ", Variable, "OTEL_SDK_DISABLED=TRUE")]
-    [InlineData("http://v/v1/traces http://v/v1/metrics http://v/v1/logs", Variable)]
-    [InlineData("http://s/otlp/v1/traces  ", Variable, Setting, "metrics=off", "OTEL_LOGS_EXPORTER=none")]
+    [InlineData("  ", EndpointVariable, "OTEL_SDK_DISABLED=TRUE")]
+    [InlineData("http://v/v1/traces http://v/v1/metrics http://v/v1/logs", EndpointVariable)]
+    [InlineData("http://s/otlp/v1/traces  ", EndpointVariable, EndpointSetting, "metrics=off", "OTEL_LOGS_EXPORTER=none")]
     [InlineData(" http://m/in ", $"{Otlp}METRICS_ENDPOINT=http://m/in")]
-    [InlineData("http://v/ http://v/ http://v/v1/logs", Variable, $"{Otlp}PROTOCOL=grpc", $"{Otlp}LOGS_PROTOCOL=http/protobuf")]
+    [InlineData("http://v/ http://v/ http://v/v1/logs", EndpointVariable, $"{Otlp}PROTOCOL=grpc", $"{Otlp}LOGS_PROTOCOL=http/protobuf")]
     public void Endpoints_come_from_settings_and_otherwise_from_OTEL_variables(string expected, params string[] given)
     {
         var telemetry = Load(given).Telemetry;
@@ -31,14 +31,14 @@ public sealed class TelemetrySpec
     [InlineData(0.0, "OTEL_TRACES_SAMPLER=always_off")]
     [InlineData(0.25, "OTEL_TRACES_SAMPLER=parentbased_traceidratio", "OTEL_TRACES_SAMPLER_ARG=0.25")]
     [InlineData(0.5, "OTEL_TRACES_SAMPLER=always_off", "sample-ratio=0.5")]
-    public void Reads_the_sample_ratio_from_settings_or_OTEL_variables(double ratio, params string[] given) => Assert.Equal(ratio, Load([Variable, .. given]).Telemetry!.SampleRatio);
+    public void Reads_the_sample_ratio_from_settings_or_OTEL_variables(double ratio, params string[] given) => Assert.Equal(ratio, Load([EndpointVariable, .. given]).Telemetry!.SampleRatio);
 
     [Theory]
     [InlineData($"{Otlp}TRACES_PROTOCOL=http/json")]
     [InlineData($"{Otlp}LOGS_ENDPOINT=collector:4317")]
     [InlineData("OTEL_TRACES_SAMPLER=xray")]
     public void An_unsupported_OTEL_variable_only_causes_a_warning(string variable) =>
-        Assert.Contains(variable.Split('=')[0], Assert.Single(Load(Variable, variable).Warnings));
+        Assert.Contains(variable.Split('=')[0], Assert.Single(Load(EndpointVariable, variable).Warnings));
 
     [Fact]
     public void Reports_all_invalid_settings_at_once()
@@ -52,9 +52,9 @@ public sealed class TelemetrySpec
     [Fact]
     public void Credentials_are_never_printed_or_sent_to_another_collector()
     {
-        Assert.DoesNotContain("hush", Load(Setting, "headers=key=hush").Printed);
-        Assert.Equal("key=hush", Load(Setting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
-        Assert.Null(Load(Setting, Variable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
+        Assert.DoesNotContain("hush", Load(EndpointSetting, "headers=key=hush").MaskedHocon);
+        Assert.Equal("key=hush", Load(EndpointSetting, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
+        Assert.Null(Load(EndpointSetting, EndpointVariable, $"{Otlp}HEADERS=key=hush").Telemetry!.Logs!.Variables[$"{Otlp}HEADERS"]);
     }
 
     [Fact]
@@ -62,8 +62,8 @@ public sealed class TelemetrySpec
     {
         await using var collector = new Collector();
         await collector.StartAsync();
-        await using var export = OfLogs(collector.Http);
-        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        await using var export = CreateLogExport(collector.Http);
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.LogSink).CreateLogger();
         export.Start(log);
 
         log.Warning(new IOException("https://me:hush@db"), "No store at {Where}", "Host=db;Password=hush");
@@ -80,8 +80,8 @@ public sealed class TelemetrySpec
         collector.Refusals.Enqueue(503);
         collector.Refusals.Enqueue(429);
         await collector.StartAsync();
-        await using var export = OfLogs(collector.Http);
-        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        await using var export = CreateLogExport(collector.Http);
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.LogSink).CreateLogger();
         export.Start(Serilog.Core.Logger.None);
 
         log.Information("only once");
@@ -95,8 +95,8 @@ public sealed class TelemetrySpec
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
         silent.Start();
-        var export = OfLogs($"http://{silent.LocalEndpoint}");
-        await using var log = new LoggerConfiguration().WriteTo.Sink(export.Lines).CreateLogger();
+        var export = CreateLogExport($"http://{silent.LocalEndpoint}");
+        await using var log = new LoggerConfiguration().WriteTo.Sink(export.LogSink).CreateLogger();
         export.Start(log);
         log.Information("the first");
         await Until.TrueAsync("an export hangs", silent.Pending);
@@ -117,11 +117,11 @@ public sealed class TelemetrySpec
 
         Assert.Equal(
             ["ends_total,kind=", "ends_total,outcome=\"lost\"", "gone", "gone,kind=", "gone,outcome="],
-            ShippedQueries.Lacking("""ends_total{outcome="Lost"} 1""", query, "{{outcome}}"));
+            ShippedQueries.FindMissingSeries("""ends_total{outcome="Lost"} 1""", query, "{{outcome}}"));
         Assert.InRange(ShippedQueries.All().Count, 30, int.MaxValue);
     }
 
-    private static OtlpExport OfLogs(string endpoint)
+    private static OtlpExport CreateLogExport(string endpoint)
     {
         var config = Load(
             $"endpoint={endpoint}", "traces=off", "metrics=off", $"headers={Collector.Header}", $"{Otlp}TIMEOUT=600000", "OTEL_BLRP_SCHEDULE_DELAY=50",
@@ -132,11 +132,11 @@ public sealed class TelemetrySpec
     // Upper-case arguments are environment variables. The others are settings under dcron.telemetry.
     private static NodeConfig Load(params string[] given)
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
         foreach (var one in given)
         {
             if (char.IsLower(one[0])) loading.Set($"dcron.telemetry.{one}");
-            else loading.Environment(one.Split('=')[0], one.Split('=', 2)[1]);
+            else loading.WithVariable(one.Split('=')[0], one.Split('=', 2)[1]);
         }
 
         return loading.Load();

@@ -15,11 +15,11 @@ public sealed class InitSpec : IAsyncDisposable
     [Fact]
     public async Task Writes_private_files_without_the_token_and_is_idempotent()
     {
-        Assert.True(Token.TryParse(TokenIn(await machine.InitAsync()), out var token, out _));
-        var written = Written();
+        Assert.True(Token.TryParse(ExtractToken(await machine.InitAsync()), out var token, out _));
+        var written = ReadAllDataFiles();
 
-        Assert.Matches("(?s)already belongs to node .*; nothing was changed.*dcrond admin-token", Done(await machine.InitAsync("--store", "etcd")));
-        Assert.Equal(written, Written());
+        Assert.Matches("(?s)already belongs to node .*; nothing was changed.*dcrond admin-token", AssertSucceeded(await machine.InitAsync("--store", "etcd")));
+        Assert.Equal(written, ReadAllDataFiles());
         Assert.DoesNotContain(token.Secret, written, StringComparison.Ordinal);
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in new[] { machine.TrustFile("node.pem"), machine.TrustFile("authority.pem"), Path.Combine(machine.Data, "node.conf") })
@@ -36,11 +36,11 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("--set dcron.http.port=0", 78, "cannot be 0")]
     [InlineData("--set dcron.trust.lifetime=1s", 78, "1m to 825d")]
     [InlineData("--config executor.conf", 78, "must have the scheduler role")]
-    public async Task Reports_invalid_options_and_writes_no_files(string options, int code, string said)
+    public async Task Reports_invalid_options_and_writes_no_files(string options, int code, string errorPattern)
     {
         var run = await machine.InitAsync(options.Split(' '));
 
-        Assert.True(Regex.IsMatch(run.Error, said, RegexOptions.None, TimeSpan.FromSeconds(10)), $"No match for '{said}' in: {run.Error}");
+        Assert.True(Regex.IsMatch(run.Error, errorPattern, RegexOptions.None, TimeSpan.FromSeconds(10)), $"No match for '{errorPattern}' in: {run.Error}");
         Assert.Equal(code, run.ExitCode);
         Assert.Empty(Directory.GetFileSystemEntries(machine.Home));
     }
@@ -52,7 +52,7 @@ public sealed class InitSpec : IAsyncDisposable
         var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal)).Split(' ').Skip(1)
             .Select(word => word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal).Replace("/etc", machine.Home, StringComparison.Ordinal));
         Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync([.. args])).ExitCode);
-        Done(await machine.InitAsync());
+        AssertSucceeded(await machine.InitAsync());
 
         var config = await machine.LoadAsync([.. args, "--set", "dcron.http.host=0.0.0.0"]);
 
@@ -63,17 +63,17 @@ public sealed class InitSpec : IAsyncDisposable
     public async Task The_node_does_not_start_without_its_own_certificate()
     {
         await using var other = new TestMachine("a");
-        Done(await machine.InitAsync());
-        Done(await other.InitAsync());
+        AssertSucceeded(await machine.InitAsync());
+        AssertSucceeded(await other.InitAsync());
 
-        Assert.Matches("which was issued to a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
-        Assert.Matches("belongs to another cluster", await ProblemAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
+        Assert.Matches("which was issued to a", await GetLoadErrorAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
+        Assert.Matches("belongs to another cluster", await GetLoadErrorAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
         File.Copy(other.TrustFile("node.pem"), machine.TrustFile("node.pem"), overwrite: true);
-        Assert.Matches("node.pem.*an untrusted CA", await ProblemAsync());
+        Assert.Matches("node.pem.*an untrusted CA", await GetLoadErrorAsync());
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "{}");
-        Assert.Matches("cluster.json cannot be used", await ProblemAsync());
+        Assert.Matches("cluster.json cannot be used", await GetLoadErrorAsync());
         Directory.Delete(machine.TrustFile(""), recursive: true);
-        Assert.Matches("node.pem is missing", await ProblemAsync("--data-dir", machine.Data));
+        Assert.Matches("node.pem is missing", await GetLoadErrorAsync("--data-dir", machine.Data));
     }
 
     [Theory]
@@ -84,7 +84,7 @@ public sealed class InitSpec : IAsyncDisposable
     {
         const string key = "dcron.executor.inherit-environment";
         if (node == "existing") File.Create(Path.Combine(Directory.CreateDirectory(machine.Data).FullName, "a.starts")).Dispose();
-        Done(await machine.InitAsync(node == "chosen" ? ["--set", $"{key}=LANG"] : []));
+        AssertSucceeded(await machine.InitAsync(node == "chosen" ? ["--set", $"{key}=LANG"] : []));
 
         var listed = (await machine.LoadAsync()).Hocon.GetStringList(key);
 
@@ -99,7 +99,7 @@ public sealed class InitSpec : IAsyncDisposable
     public async Task Enables_adoption_for_an_executor_unless_configured_otherwise(string inFile, string option, string orphans)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows cannot adopt commands.");
-        Done(await machine.InitAsync(["--config", await FileWithAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
+        AssertSucceeded(await machine.InitAsync(["--config", await WriteConfigAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
 
         Assert.Equal(orphans, (await machine.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
     }
@@ -107,12 +107,12 @@ public sealed class InitSpec : IAsyncDisposable
     [Fact]
     public async Task Keeps_full_environment_inheritance_if_a_file_sets_it()
     {
-        Done(await machine.InitAsync("--config", await FileWithAsync("dcron.executor.inherit-environment = [\"*\"]")));
+        AssertSucceeded(await machine.InitAsync("--config", await WriteConfigAsync("dcron.executor.inherit-environment = [\"*\"]")));
 
         Assert.Equal(["*"], (await machine.LoadAsync()).Hocon.GetStringList("dcron.executor.inherit-environment"));
     }
 
-    private async Task<string> FileWithAsync(string line)
+    private async Task<string> WriteConfigAsync(string line)
     {
         var file = Path.Combine(machine.Home, "own.conf");
         await File.WriteAllTextAsync(file, $"include \"single.conf\"\n{line}\n");
@@ -122,9 +122,9 @@ public sealed class InitSpec : IAsyncDisposable
     [Fact]
     public async Task A_SQLite_node_ignores_its_previous_seed_nodes()
     {
-        Done(await machine.InitAsync("--set", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.2:4053"));
+        AssertSucceeded(await machine.InitAsync("--set", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.2:4053"));
 
-        Assert.True((await machine.LoadAsync()).StandsAlone);
+        Assert.True((await machine.LoadAsync()).IsStandalone);
     }
 
     [Theory]
@@ -133,20 +133,20 @@ public sealed class InitSpec : IAsyncDisposable
     [InlineData("host1", "akka.persistence.etcd.endpoints=http://127.0.0.1:2379", false)]
     [InlineData("host1", "dcron.postgresql.connection-string=Host=db", true)]
     [InlineData("127.0.0.1", "dcron.postgresql.connection-string=Host=localhost", true)]
-    public void Does_not_share_a_loopback_store_address_with_other_machines(string host, string setting, bool handedOn)
+    public void Does_not_share_a_loopback_store_address_with_other_machines(string host, string setting, bool isShared)
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
         var (own, key) = (loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load(), setting.Split('=')[0]);
 
         var shared = SharedSettings.For(new TrustedNode("b", "key", ["scheduler"], "", ""), own, new ClusterTrust("c1", 1, "", []));
 
-        Assert.Equal((handedOn, !handedOn), (shared.Find(key) is not null, SharedSettings.LocalOf(own).Contains(key)));
+        Assert.Equal((isShared, !isShared), (shared.Find(key) is not null, SharedSettings.FindLocalStoreKeys(own).Contains(key)));
     }
 
     public ValueTask DisposeAsync() => machine.DisposeAsync();
 
-    private async Task<string> ProblemAsync(params string[] args) => (await Assert.ThrowsAsync<ConfigException>(() => machine.LoadAsync(args))).Message;
+    private async Task<string> GetLoadErrorAsync(params string[] args) => (await Assert.ThrowsAsync<ConfigException>(() => machine.LoadAsync(args))).Message;
 
-    private string Written() =>
+    private string ReadAllDataFiles() =>
         string.Concat(Directory.GetFiles(machine.Data, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal).Select(File.ReadAllText));
 }

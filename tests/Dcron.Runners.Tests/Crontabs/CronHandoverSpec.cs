@@ -39,7 +39,7 @@ public sealed class CronHandoverSpec : IDisposable
     public void Yields_to_a_cron_that_replaced_the_lock_file()
     {
         machine.Start();
-        File.Delete(machine.At("run/crond.pid"));
+        File.Delete(machine.PathOf("run/crond.pid"));
         using var cron = StartCron();
         machine.Scan();
         Assert.Equal("app", machine.Commands);
@@ -48,11 +48,11 @@ public sealed class CronHandoverSpec : IDisposable
     [Fact]
     public void Uses_crons_lock_files_only_when_watching_crons_paths_or_links_to_them()
     {
-        machine.Settings = new() { System = [machine.At("app")] };
+        machine.Settings = new() { SystemPaths = [machine.PathOf("app")] };
         machine.Start();
-        Assert.Empty(Directory.GetFiles(machine.At("run")));
+        Assert.Empty(Directory.GetFiles(machine.PathOf("run")));
 
-        machine.Settings = new() { System = [File.CreateSymbolicLink(machine.At("alias"), machine.At("etc/crontab")).FullName] };
+        machine.Settings = new() { SystemPaths = [File.CreateSymbolicLink(machine.PathOf("alias"), machine.PathOf("etc/crontab")).FullName] };
         using var cron = StartCron();
         Assert.Empty(machine.Start().Lines);
     }
@@ -64,21 +64,21 @@ public sealed class CronHandoverSpec : IDisposable
         Assert.Equal(3, machine.Start().RebootLines.Length);
         machine.Write("app/more", "@reboot root late\n");
         Assert.Equal("app, container, late, system", machine.Settle());
-        Assert.Empty(machine.Last.RebootLines);
+        Assert.Empty(machine.LastResult.RebootLines);
         Assert.Empty(machine.Start().RebootLines);
 
         machine.Facts = machine.Facts with { ContainerStart = -1 };
         Assert.StartsWith("container-", Assert.Single(machine.Start().RebootLines).Value, StringComparison.Ordinal);
 
-        machine.Facts = machine.Facts with { Boot = _ => "second" };
-        File.Delete(machine.At("run/crond.reboot"));
+        machine.Facts = machine.Facts with { GetBootId = _ => "second" };
+        File.Delete(machine.PathOf("run/crond.reboot"));
         Assert.Equal(4, machine.Start().RebootLines.Length);
     }
 
     // FileShare.None is an exclusive flock.
     private FileStream StartCron()
     {
-        var pidFile = new FileStream(machine.At("run/crond.pid"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
+        var pidFile = new FileStream(machine.PathOf("run/crond.pid"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
         pidFile.Write("123\n"u8);
         machine.Write("run/crond.reboot", "");
         return pidFile;

@@ -11,8 +11,8 @@ namespace Dcron.Runners.Tests.Crontabs;
 [UnsupportedOSPlatform("windows")]
 public sealed class CrontabWatcherSpec : IDisposable
 {
-    private const string Jobs = "etc/cron.d/jobs";
-    private const string Alice = "var/spool/cron/crontabs/alice";
+    private const string SystemCrontab = "etc/cron.d/jobs";
+    private const string UserCrontab = "var/spool/cron/crontabs/alice";
 
     private readonly WatchedMachine machine = new();
 
@@ -22,39 +22,39 @@ public sealed class CrontabWatcherSpec : IDisposable
     public void Follows_a_file_that_is_created_replaced_edited_while_stopped_and_removed()
     {
         Assert.Empty(machine.Start().Problems);
-        var path = machine.Write(Jobs, "@daily root a 1\n");
+        var path = machine.Write(SystemCrontab, "@daily root a 1\n");
         Assert.Equal("a 1", machine.Settle());
-        var name = machine.Last.Lines[0].Job.Name;
+        var name = machine.LastResult.Lines[0].Job.Name;
         Assert.Null(machine.Scan());
 
         File.Move(machine.Write("next", "@daily root a 2\n"), path, overwrite: true);
         Assert.Equal("a 2", machine.Settle());
-        machine.Write(Jobs, "broken\n@hourly root a 2\n");
+        machine.Write(SystemCrontab, "broken\n@hourly root a 2\n");
         Assert.Equal(name, Assert.Single(machine.Start().Lines).Job.Name);
         machine.AssertProblem($"{path}:1: bad minute");
 
         File.Delete(path);
         Assert.Equal("", machine.Settle());
-        Assert.True(machine.Last is { Inactive: [], Problems: [] });
+        Assert.True(machine.LastResult is { Inactive: [], Problems: [] });
     }
 
     [Fact]
     public void Logs_misnamed_files_and_hints_without_reporting_problems()
     {
-        machine.Write(Jobs, "@daily root date +%F\n");
-        foreach (var name in new[] { ".cron", ".dpkg-old", "~" }) machine.Write(Jobs + name, "@daily root b\n");
+        machine.Write(SystemCrontab, "@daily root date +%F\n");
+        foreach (var name in new[] { ".cron", ".dpkg-old", "~" }) machine.Write(SystemCrontab + name, "@daily root b\n");
 
         Assert.Equal("date +", machine.Settle());
-        Assert.Empty(machine.Last.Problems);
-        Assert.EndsWith("jobs.cron", Assert.Single(machine.Last.Misnamed), StringComparison.Ordinal);
-        Assert.Contains("jobs:1: the first %", Assert.Single(machine.Last.Hints), StringComparison.Ordinal);
+        Assert.Empty(machine.LastResult.Problems);
+        Assert.EndsWith("jobs.cron", Assert.Single(machine.LastResult.MisnamedFiles), StringComparison.Ordinal);
+        Assert.Contains("jobs:1: the first %", Assert.Single(machine.LastResult.Hints), StringComparison.Ordinal);
     }
 
     [Fact]
     public void Reports_a_skipped_file_that_the_system_cron_would_run()
     {
         machine.Settings = machine.Settings with { SuggestedFlavor = CronFlavor.Cronie };
-        machine.Write(Jobs + ".cron", "@daily root a\n");
+        machine.Write(SystemCrontab + ".cron", "@daily root a\n");
 
         Assert.EndsWith("cronie would run it. Set dcron.crontabs.flavor = cronie", Assert.Single(machine.Start().Problems), StringComparison.Ordinal);
     }
@@ -65,26 +65,26 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Suse };
         machine.Start();
 
-        Assert.Equal((true, false), (File.Exists(machine.At("run/cron.pid")), File.Exists(machine.At("run/crond.pid"))));
+        Assert.Equal((true, false), (File.Exists(machine.PathOf("run/cron.pid")), File.Exists(machine.PathOf("run/crond.pid"))));
     }
 
     [Fact]
     public void Like_cronie_runs_dotted_names_and_the_valid_lines_of_a_new_file()
     {
         machine.Settings = machine.Settings with { Flavor = CronFlavor.Cronie };
-        machine.Write(Jobs + ".cron", "broken\n@daily root a\n");
-        foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" }) machine.Write(Jobs + name, "@daily root b\n");
+        machine.Write(SystemCrontab + ".cron", "broken\n@daily root a\n");
+        foreach (var name in new[] { ".rpmsave", ".rpmnew", "~" }) machine.Write(SystemCrontab + name, "@daily root b\n");
 
         Assert.Equal("a", machine.Settle());
-        Assert.Empty(machine.Last.Misnamed);
-        Assert.Same(CronFlavor.Cronie, machine.Last.Lines[0].Launch.Flavor);
-        Assert.True(File.Exists(machine.At("run/cron.reboot")));
+        Assert.Empty(machine.LastResult.MisnamedFiles);
+        Assert.Same(CronFlavor.Cronie, machine.LastResult.Lines[0].Launch.Flavor);
+        Assert.True(File.Exists(machine.PathOf("run/cron.reboot")));
     }
 
     [Fact]
     public void Does_not_repeat_reboot_lines_that_another_cron_flavor_ran()
     {
-        machine.Write(Jobs, "@reboot root a\n");
+        machine.Write(SystemCrontab, "@reboot root a\n");
         machine.Write("run/cron.reboot", "");
 
         Assert.Empty(machine.Start().RebootLines);
@@ -100,12 +100,12 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         await ShellAsync("mv app away");
         Assert.Equal("", machine.Settle());
-        Assert.Contains("app does not exist", Assert.Single(machine.Last.Inactive).Cause, StringComparison.Ordinal);
+        Assert.Contains("app does not exist", Assert.Single(machine.LastResult.Inactive).Cause, StringComparison.Ordinal);
         Assert.Single(machine.Start().Inactive);
 
         await ShellAsync(remedy);
         Assert.Equal(commands, machine.Settle());
-        Assert.True(machine.Last is { Inactive: [], Problems: [] });
+        Assert.True(machine.LastResult is { Inactive: [], Problems: [] });
     }
 
     [Fact]
@@ -119,21 +119,21 @@ public sealed class CrontabWatcherSpec : IDisposable
         await ShellAsync("cd app && ln -s ..2 ..new && mv -T ..new ..data");
 
         Assert.Equal("b", machine.Settle());
-        Assert.Empty(machine.Last.Problems);
+        Assert.Empty(machine.LastResult.Problems);
     }
 
     [Fact]
     public void Never_reports_a_file_that_is_half_written()
     {
         const string whole = "@daily root a\n@daily root rm -r /tmp/cache\n";
-        var path = machine.Write(Jobs, whole);
+        var path = machine.Write(SystemCrontab, whole);
         machine.Start();
         File.Delete(path);
         Assert.Null(machine.Scan());
 
         foreach (var length in new[] { 0, 0, 14, 36, 36, 36, whole.Length, whole.Length, whole.Length })
         {
-            machine.Write(Jobs, whole[..length]);
+            machine.Write(SystemCrontab, whole[..length]);
             Assert.Null(machine.Scan());
         }
     }
@@ -141,11 +141,11 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Fact]
     public void A_constantly_changing_file_delays_the_first_result_by_three_scans()
     {
-        machine.Write(Alice, "@daily a\n");
+        machine.Write(UserCrontab, "@daily a\n");
         for (var i = 0; i < 4; i++)
         {
             machine.Clock.Advance(TimeSpan.FromMinutes(1));
-            File.SetLastWriteTimeUtc(machine.Write(Jobs, $"@daily root b{i}\n"), machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime);
+            File.SetLastWriteTimeUtc(machine.Write(SystemCrontab, $"@daily root b{i}\n"), machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime);
             Assert.Equal(i < 3, machine.Scan() is null);
         }
 
@@ -158,7 +158,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [InlineData("@daily root b\n", "a, b")]
     public void Briefly_keeps_a_missing_file_unless_its_lines_appear_in_another(string other, string commands)
     {
-        var path = machine.Write(Jobs, "@daily root a\n");
+        var path = machine.Write(SystemCrontab, "@daily root a\n");
         var name = machine.Start().Lines[0].Job.Name;
         File.Delete(path);
         machine.Write("etc/cron.d/other", other);
@@ -167,7 +167,7 @@ public sealed class CrontabWatcherSpec : IDisposable
         machine.Scan();
 
         Assert.Equal(commands, machine.Commands);
-        Assert.NotEqual(name, machine.Last.Lines[^1].Job.Name);
+        Assert.NotEqual(name, machine.LastResult.Lines[^1].Job.Name);
     }
 
     [Theory]
@@ -190,8 +190,8 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Fact]
     public void Reboot_lines_wait_for_their_account()
     {
-        machine.Write(Alice, "@reboot a\n");
-        machine.Write(Jobs, "@reboot alice b\n");
+        machine.Write(UserCrontab, "@reboot a\n");
+        machine.Write(SystemCrontab, "@reboot alice b\n");
         machine.Accounts.Remove("alice", out var uid);
         Assert.Empty(machine.Start().RebootLines);
 
@@ -203,26 +203,26 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Fact]
     public void Failed_account_lookups_remove_no_jobs()
     {
-        machine.Write(Alice, "@daily a\n");
-        machine.Write(Jobs, "@daily alice b\n");
+        machine.Write(UserCrontab, "@daily a\n");
+        machine.Write(SystemCrontab, "@daily alice b\n");
         var names = machine.Start().Lines.Select(line => line.Job.Name).ToList();
         machine.Accounts.Remove("alice", out var uid);
-        machine.Write(Alice, "@hourly a\n");
-        machine.Write(Jobs, "@hourly alice b\n");
+        machine.Write(UserCrontab, "@hourly a\n");
+        machine.Write(SystemCrontab, "@hourly alice b\n");
         Assert.Equal("a, b", machine.Settle());
 
         Assert.Equal(names[1], Assert.Single(machine.Start().Inactive).Job);
         machine.Accounts["alice"] = uid;
 
         machine.Settle();
-        Assert.Equal(names, machine.Last.Lines.Select(line => line.Job.Name));
-        Assert.Empty(machine.Last.Problems);
+        Assert.Equal(names, machine.LastResult.Lines.Select(line => line.Job.Name));
+        Assert.Empty(machine.LastResult.Problems);
     }
 
     [Fact]
     public void A_new_file_runs_nothing_until_all_its_users_exist()
     {
-        machine.Write(Jobs, "@daily root a\n@daily bob b\n");
+        machine.Write(SystemCrontab, "@daily root a\n@daily bob b\n");
         Assert.Empty(machine.Start().Lines);
         machine.AssertProblem("no line of this file runs");
         machine.Accounts["bob"] = 7;
@@ -238,23 +238,23 @@ public sealed class CrontabWatcherSpec : IDisposable
         await ShellAsync("mv app away && ln -s app app");
 
         Assert.Equal("a", machine.Settle());
-        Assert.NotEmpty(machine.Last.Problems);
+        Assert.NotEmpty(machine.LastResult.Problems);
         Assert.Equal(name, Assert.Single(machine.Start().Inactive).Job);
         await ShellAsync("rm app && mv away app");
         Assert.Equal("a", machine.Settle());
     }
 
     [Theory]
-    [InlineData(Jobs, "chmod 664 $f", "insecure mode")]
-    [InlineData(Jobs, "ln $f other", "hard link")]
-    [InlineData(Jobs, "rm $f; mkfifo $f", "not a regular file")]
-    [InlineData(Jobs, "dd if=/dev/null of=$f bs=1048576 seek=3072 2>/dev/null", "larger than")]
-    [InlineData(Jobs, "ln -sf no.file $f", "broken symbolic link")]
-    [InlineData(Jobs, "chown 1 $f", "wrong file owner")]
-    [InlineData(Jobs, "mv $f other; ln -s $PWD/other $f; chown -h 1 $f", "wrong symbolic link owner")]
-    [InlineData(Alice, "chmod 644 $f", "insecure mode")]
-    [InlineData(Alice, "chown 2 $f", "wrong file owner")]
-    [InlineData(Alice, "mv $f other; ln -s $PWD/other $f", "symbolic link")]
+    [InlineData(SystemCrontab, "chmod 664 $f", "insecure mode")]
+    [InlineData(SystemCrontab, "ln $f other", "hard link")]
+    [InlineData(SystemCrontab, "rm $f; mkfifo $f", "not a regular file")]
+    [InlineData(SystemCrontab, "dd if=/dev/null of=$f bs=1048576 seek=3072 2>/dev/null", "larger than")]
+    [InlineData(SystemCrontab, "ln -sf no.file $f", "broken symbolic link")]
+    [InlineData(SystemCrontab, "chown 1 $f", "wrong file owner")]
+    [InlineData(SystemCrontab, "mv $f other; ln -s $PWD/other $f; chown -h 1 $f", "wrong symbolic link owner")]
+    [InlineData(UserCrontab, "chmod 644 $f", "insecure mode")]
+    [InlineData(UserCrontab, "chown 2 $f", "wrong file owner")]
+    [InlineData(UserCrontab, "mv $f other; ln -s $PWD/other $f", "symbolic link")]
     public async Task Deactivates_but_keeps_the_jobs_of_a_rejected_file(string file, string change, string problem)
     {
         Assert.SkipWhen(change.Contains("chown", StringComparison.Ordinal) && !Account.NodeIsRoot, "needs root on Linux");
@@ -265,13 +265,13 @@ public sealed class CrontabWatcherSpec : IDisposable
 
         Assert.Equal("", machine.Settle());
         machine.AssertProblem(problem);
-        Assert.Equal(name, Assert.Single(machine.Last.Inactive).Job);
+        Assert.Equal(name, Assert.Single(machine.LastResult.Inactive).Job);
     }
 
     [Fact]
     public void Ignores_the_names_that_cron_ignores()
     {
-        string[] ignored = [Jobs + ".dpkg-old", Jobs + "~", "etc/cron.d/.hidden", "etc/cron.d/sub/jobs", "var/spool/cron/crontabs/tmp.x1"];
+        string[] ignored = [SystemCrontab + ".dpkg-old", SystemCrontab + "~", "etc/cron.d/.hidden", "etc/cron.d/sub/jobs", "var/spool/cron/crontabs/tmp.x1"];
         foreach (var file in ignored) machine.Write(file, "@daily root a\n");
         Assert.True(machine.Start() is { Lines: [], Problems: [] });
     }
@@ -281,7 +281,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     {
         const string head = "KEY=${secret:db}\n# dcron: once name=billing label=team=billing\n";
         machine.Write("etc/cron.d/alice", $"{head}@daily alice a\n");
-        machine.Write(Alice, $"{head}@daily a\n");
+        machine.Write(UserCrontab, $"{head}@daily a\n");
 
         var lines = machine.Start().Lines;
 
@@ -302,7 +302,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     [Fact]
     public void Uses_the_machines_time_zone_and_reports_an_unknown_one()
     {
-        machine.Write(Alice, "@daily a\n");
+        machine.Write(UserCrontab, "@daily a\n");
         machine.Facts = machine.Facts with { ZoneVariable = "CET-1CEST" };
         Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
         machine.AssertProblem("crontabs use UTC");
@@ -334,7 +334,7 @@ public sealed class CrontabWatcherSpec : IDisposable
     public void Replaces_a_damaged_state_file(string text)
     {
         machine.Write("state/files.json", text);
-        machine.Write(Alice, "@daily a\n");
+        machine.Write(UserCrontab, "@daily a\n");
         Assert.Single(machine.Start().Lines);
         machine.AssertProblem("is replaced");
         Assert.Empty(machine.Start().Problems);
@@ -343,5 +343,5 @@ public sealed class CrontabWatcherSpec : IDisposable
     private List<JobId> RebootLinesOfNextScans() => [.. Enumerable.Range(0, 6).SelectMany(_ => machine.Scan()?.RebootLines ?? [])];
 
     private async Task ShellAsync(string command) => Assert.Equal(
-        RunEnd.Succeeded(0), await Runs.EndOf(new ShellRunner(), Runs.Of(new ShellWork { Command = command, WorkingDirectory = machine.At("") })));
+        RunEnd.Succeeded(0), await Runs.RunToEndAsync(new ShellRunner(), Runs.Create(new ShellWork { Command = command, WorkingDirectory = machine.PathOf("") })));
 }

@@ -18,11 +18,11 @@ internal sealed class WatchedMachine : IDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
         root = Directory.CreateTempSubdirectory("dcron-crontabs-").FullName;
-        Directory.CreateDirectory(At("run"));
-        Settings = new() { System = [At("etc/crontab"), At("etc/cron.d"), At("app")], Spool = At("var/spool/cron/crontabs") };
+        Directory.CreateDirectory(PathOf("run"));
+        Settings = new() { SystemPaths = [PathOf("etc/crontab"), PathOf("etc/cron.d"), PathOf("app")], SpoolDirectory = PathOf("var/spool/cron/crontabs") };
         Accounts = new() { ["root"] = 0, ["alice"] = LibC.geteuid() + 1 };
-        Facts = new() { Root = root, ZoneVariable = null, FindUid = Accounts.GetValueOrDefault, Boot = _ => "first" };
-        Facts = Facts with { FallbackFor = folder => new(folder) { Parent = At("run") } };
+        Facts = new() { Root = root, ZoneVariable = null, FindUid = Accounts.GetValueOrDefault, GetBootId = _ => "first" };
+        Facts = Facts with { FallbackFor = folder => new(folder) { Parent = PathOf("run") } };
     }
 
     public FakeTimeProvider Clock { get; } = new();
@@ -33,27 +33,27 @@ internal sealed class WatchedMachine : IDisposable
 
     public CrontabMachine Facts { get; set; }
 
-    public WatchedCrontabs Last { get; private set; } = WatchedCrontabs.None;
+    public WatchedCrontabs LastResult { get; private set; } = WatchedCrontabs.None;
 
-    public string Commands => string.Join(", ", Last.Lines.Select(line => ((ShellWork)line.Job.Work).Command).Order(StringComparer.Ordinal));
+    public string Commands => string.Join(", ", LastResult.Lines.Select(line => ((ShellWork)line.Job.Work).Command).Order(StringComparer.Ordinal));
 
-    public string At(string path) => Path.Join(root, path);
+    public string PathOf(string path) => Path.Join(root, path);
 
     public string Write(string path, string text)
     {
-        Directory.CreateDirectory(Path.GetDirectoryName(At(path))!);
-        File.WriteAllText(At(path), text);
-        File.SetUnixFileMode(At(path), UnixFileMode.UserRead | UnixFileMode.UserWrite);
-        return At(path);
+        Directory.CreateDirectory(Path.GetDirectoryName(PathOf(path))!);
+        File.WriteAllText(PathOf(path), text);
+        File.SetUnixFileMode(PathOf(path), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        return PathOf(path);
     }
 
     /// <summary>Advances the clock by one second and scans once.</summary>
     public WatchedCrontabs? Scan()
     {
         Clock.Advance(TimeSpan.FromSeconds(1));
-        watcher ??= new CrontabWatcher(Settings, "web1", At("state"), Clock) { Machine = Facts };
+        watcher ??= new CrontabWatcher(Settings, "web1", PathOf("state"), Clock) { Machine = Facts };
         var result = watcher.Scan();
-        Last = result ?? Last;
+        LastResult = result ?? LastResult;
         return result;
     }
 
@@ -77,7 +77,7 @@ internal sealed class WatchedMachine : IDisposable
         watcher = null;
     }
 
-    public void AssertProblem(string part) => Assert.Contains(part, Assert.Single(Last.Problems), StringComparison.Ordinal);
+    public void AssertProblem(string part) => Assert.Contains(part, Assert.Single(LastResult.Problems), StringComparison.Ordinal);
 
     public void Dispose()
     {

@@ -25,14 +25,14 @@ public sealed class HttpBodySpec
             await to.WriteAsync("\nlast row"u8.ToArray());
             worked = true;
         });
-        var run = Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = "last row$" });
+        var run = Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = "last row$" });
 
-        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
 
         Assert.True(worked);
         Assert.StartsWith("HTTP/1.1 200 OK\n\nfirst row\nyyy", run.Output.ToText(), StringComparison.Ordinal);
         Assert.EndsWith("yyy\nlast row", run.Output.ToText(), StringComparison.Ordinal);
-        Assert.Equal(run.Output.Written - OutputBuffer.DefaultCapacity, run.Output.Cut);
+        Assert.Equal(run.Output.Written - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
     }
 
     [Fact]
@@ -44,15 +44,15 @@ public sealed class HttpBodySpec
             await to.WriteAsync("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"u8.ToArray());
             while (true) await to.WriteAsync(new byte[8192]);
         });
-        var run = Runs.Of(new HttpWork { Url = server.Url });
-        var ending = Runs.EndOf(runner, run, timeout.Token);
-        await Runs.Until(() => run.Output.Cut > 0, "more has come than is kept");
+        var run = Runs.Create(new HttpWork { Url = server.Url });
+        var ending = Runs.RunToEndAsync(runner, run, timeout.Token);
+        await Runs.Until(() => run.Output.OmittedBytes > 0, "more has come than is kept");
         await timeout.CancelAsync();
 
         Assert.Equal(RunEnd.Failed("stopped while the answer was being read", 200), await ending);
     }
 
-    public static TheoryData<string, string, byte[], string> Answers => new()
+    public static TheoryData<string, string, byte[], string> EncodedBodies => new()
     {
         { "iso-8859-1", "Grüße", Encoding.Latin1.GetBytes("Grüße"), "named" },
         { "windows-1252", "€ 100", [0x80, .. " 100"u8], "named" },
@@ -68,8 +68,8 @@ public sealed class HttpBodySpec
     };
 
     [Theory]
-    [MemberData(nameof(Answers))]
-    public async Task Decodes_the_body_by_its_byte_order_mark_or_charset(string charset, string text, byte[] bytes, string which)
+    [MemberData(nameof(EncodedBodies))]
+    public async Task Decodes_the_body_by_its_byte_order_mark_or_charset(string charset, string text, byte[] bytes, string description)
     {
         var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/plain{(charset is "" ? "" : $"; charset={charset}")}\r\n\r\n";
         await using var server = new OneAnswerServer(async (_, to) =>
@@ -82,17 +82,17 @@ public sealed class HttpBodySpec
                 await to.FlushAsync();
             }
         });
-        var run = Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = $"^{text}$" });
+        var run = Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = $"^{text}$" });
 
-        Assert.Equal((RunEnd.Succeeded(200), which), (await Runs.EndOf(runner, run), which));
+        Assert.Equal((RunEnd.Succeeded(200), description), (await Runs.RunToEndAsync(runner, run), description));
         Assert.Equal($"HTTP/1.1 200 OK\n\n{text}", run.Output.ToText());
     }
 
     [Fact]
     public async Task Reports_that_only_the_head_and_tail_of_a_long_body_were_matched()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(new string('a', 600_000) + "b" + new string('a', 600_000)));
-        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = "ab" }));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(new string('a', 600_000) + "b" + new string('a', 600_000)));
+        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = "ab" }));
         Assert.Equal((Outcome.Failed, "the body does not match 'ab' in its first and last 262144 bytes"), (end.Outcome, end.Reason));
     }
 }

@@ -8,7 +8,7 @@ namespace Dcron.Runners.Tests.Http;
 
 public sealed class HttpConnectionsSpec
 {
-    private const int Requests = 4 * HttpConnections.BusyFrom;
+    private const int Requests = 4 * HttpConnections.BusyThreshold;
 
     private readonly HttpRunner runner = new();
     private readonly FakeTimeProvider clock = new();
@@ -24,7 +24,7 @@ public sealed class HttpConnectionsSpec
         clock.Advance(TimeSpan.FromSeconds(2));
         for (var i = 0; i < 3; i++) await SendAsync(work);
 
-        Assert.InRange(whileBusy, HttpConnections.BusyFrom, Requests / 2);
+        Assert.InRange(whileBusy, HttpConnections.BusyThreshold, Requests / 2);
         Assert.Equal(whileBusy + 3, server.Connections);
     }
 
@@ -55,7 +55,7 @@ public sealed class HttpConnectionsSpec
         var end = await SendAsync(work with { Url = server.Url + "drop" });
 
         Assert.Equal(Outcome.Failed, end.Outcome);
-        Assert.Equal(Requests + 1, server.Seen.Count);
+        Assert.Equal(Requests + 1, server.Requests.Count);
 
         static Task DropAsync(OneAnswerServer.Request request, Stream to) =>
             request.Line.Contains("/drop", StringComparison.Ordinal) ? to.DisposeAsync().AsTask() : AnswerAsync(request, to);
@@ -73,7 +73,7 @@ public sealed class HttpConnectionsSpec
     {
         await using var server = new OneAnswerServer((_, to) => to.DisposeAsync().AsTask());
 
-        var end = await SendAsync(new HttpWork { Url = server.Url, Method = "POST", Body = body, Headers = RuledNode.Map(header) });
+        var end = await SendAsync(new HttpWork { Url = server.Url, Method = "POST", Body = body, Headers = ConfiguredNode.ParsePairs(header) });
 
         Assert.Equal((Outcome.Failed, 1), (end.Outcome, server.Connections));
     }
@@ -88,5 +88,5 @@ public sealed class HttpConnectionsSpec
     private static Task AnswerAsync(OneAnswerServer.Request request, Stream to) =>
         to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray()).AsTask();
 
-    private async Task<RunEnd> SendAsync(HttpWork work) => await Runs.EndOf(runner, Runs.Of(work) with { Clock = clock });
+    private async Task<RunEnd> SendAsync(HttpWork work) => await Runs.RunToEndAsync(runner, Runs.Create(work) with { Clock = clock });
 }

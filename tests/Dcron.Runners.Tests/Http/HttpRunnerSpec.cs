@@ -14,27 +14,27 @@ public sealed class HttpRunnerSpec
     [Fact]
     public async Task Succeeds_with_the_status_as_exit_code_and_the_response_as_output()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo ü"));
-        var run = Runs.Of(new HttpWork { Url = server.Url });
-        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo ü"));
+        var run = Runs.Create(new HttpWork { Url = server.Url });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("HTTP/1.1 200 OK\n\nhallo ü", run.Output.ToText());
     }
 
     [Fact]
     public async Task Begins_the_output_with_the_remark_of_the_job()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo"));
-        var run = Runs.Of(new HttpWork { Url = server.Url, Remark = "the headers cannot be read: the request is sent without headers" });
-        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo"));
+        var run = Runs.Create(new HttpWork { Url = server.Url, Remark = "the headers cannot be read: the request is sent without headers" });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("the headers cannot be read: the request is sent without headers\nHTTP/1.1 200 OK\n\nhallo", run.Output.ToText());
     }
 
     [Fact]
     public async Task Verbose_mode_shows_request_and_response_headers_with_secrets_masked()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo"));
-        var run = Runs.Of(new HttpWork { Url = server.Url + "a?b=c", Verbose = true, Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")) });
-        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("hallo"));
+        var run = Runs.Create(new HttpWork { Url = server.Url + "a?b=c", Verbose = true, Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")) });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, run));
 
         var output = run.Output.ToText();
         Assert.StartsWith($"GET {server.Url}a?b=c\n", output, StringComparison.Ordinal);
@@ -54,18 +54,18 @@ public sealed class HttpRunnerSpec
             await to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
             await idle.Task;
         });
-        for (var i = 0; i < 3; i++) Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url })));
+        for (var i = 0; i < 3; i++) Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url })));
         idle.SetResult();
 
-        Assert.Equal(3, server.Seen.Count);
+        Assert.Equal(3, server.Requests.Count);
     }
 
     [Fact]
     public async Task Identifies_the_attempt_in_request_headers()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
-        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
-        var request = Assert.Single(server.Seen);
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
+        await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
+        var request = Assert.Single(server.Requests);
         Assert.Equal("GET / HTTP/1.1", request.Line);
         Assert.Equal("backup", request.Headers["X-Dcron-Job"]);
         Assert.Equal("backup.20261124T070000Z", request.Headers["X-Dcron-Execution-Id"]);
@@ -78,7 +78,7 @@ public sealed class HttpRunnerSpec
     [Fact]
     public async Task Sends_the_configured_method_headers_and_body()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
         var work = new HttpWork
         {
             Method = "PATCH",
@@ -86,8 +86,8 @@ public sealed class HttpRunnerSpec
             Headers = Headers(("Content-Type", "application/json"), ("X-Name", "ünë"), ("Idempotency-Key", "mine"), ("User-Agent", "mine too")),
             Body = "{\"ü\":1}",
         };
-        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(work)));
-        var request = Assert.Single(server.Seen);
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.RunToEndAsync(runner, Runs.Create(work)));
+        var request = Assert.Single(server.Requests);
         Assert.Equal(("PATCH /a?b=c HTTP/1.1", "{\"ü\":1}"), (request.Line, request.Body));
         Assert.Equal("application/json", request.Headers["Content-Type"]);
         Assert.Equal("ünë", request.Headers["X-Name"]);
@@ -103,8 +103,8 @@ public sealed class HttpRunnerSpec
     [InlineData("404 Not Found", new[] { 404 }, "")]
     public async Task Checks_the_status_against_the_expected_codes(string status, int[] expected, string reason)
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer("", status));
-        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] }));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("", status));
+        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] }));
         Assert.Equal(new RunEnd(reason is "" ? Outcome.Succeeded : Outcome.Failed, int.Parse(status[..3]), reason), end);
     }
 
@@ -117,8 +117,8 @@ public sealed class HttpRunnerSpec
     public async Task Checks_the_body_against_the_expected_pattern(string pattern, string reason)
     {
         var body = pattern.StartsWith("((", StringComparison.Ordinal) ? string.Concat(Enumerable.Repeat("ok 4", 20)) : "ok 42";
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(body));
-        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = pattern }));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(body));
+        var end = await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url, ExpectedBody = pattern }));
         Assert.Equal((reason is "" ? Outcome.Succeeded : Outcome.Failed, 200), (end.Outcome, end.ExitCode));
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
     }
@@ -131,40 +131,40 @@ public sealed class HttpRunnerSpec
     {
         await using var server = new OneAnswerServer((_, _) => Task.CompletedTask);
 
-        Assert.Equal(Outcome.Failed, (await Runs.EndOf(runner, Runs.Of(new HttpWork { Method = method, Url = server.Url }))).Outcome);
+        Assert.Equal(Outcome.Failed, (await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Method = method, Url = server.Url }))).Outcome);
 
-        Assert.Single(server.Seen);
+        Assert.Single(server.Requests);
     }
 
     [Fact]
     public async Task Shares_no_cookies_between_jobs()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer("", headers: "Set-Cookie: session=1\r\n"));
-        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
-        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
-        Assert.DoesNotContain("Cookie", server.Seen[1].Headers.Keys);
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse("", headers: "Set-Cookie: session=1\r\n"));
+        await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
+        await Runs.RunToEndAsync(runner, Runs.Create(new HttpWork { Url = server.Url }));
+        Assert.DoesNotContain("Cookie", server.Requests[1].Headers.Keys);
     }
 
     [Fact]
-    public Task Reports_a_refused_connection() => Fails(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
+    public Task Reports_a_refused_connection() => AssertFailsAsync(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
 
     [Fact]
     public Task Reports_an_unknown_host() =>
-        Fails(new HttpWork { Url = "http://no-such-host.invalid/" }, "the host of no-such-host.invalid was not found");
+        AssertFailsAsync(new HttpWork { Url = "http://no-such-host.invalid/" }, "the host of no-such-host.invalid was not found");
 
     [Fact]
     public async Task Reports_a_connection_closed_without_a_response()
     {
         await using var server = new OneAnswerServer("");
-        await Fails(new HttpWork { Url = server.Url }, "closed the connection without a whole answer");
+        await AssertFailsAsync(new HttpWork { Url = server.Url }, "closed the connection without a whole answer");
     }
 
     [Fact]
     public async Task Reports_a_truncated_response()
     {
         await using var server = new OneAnswerServer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
-        var run = Runs.Of(new HttpWork { Url = server.Url });
-        var end = await Runs.EndOf(runner, run);
+        var run = Runs.Create(new HttpWork { Url = server.Url });
+        var end = await Runs.RunToEndAsync(runner, run);
         Assert.Equal((Outcome.Failed, 200), (end.Outcome, end.ExitCode));
         Assert.StartsWith("the answer broke off after 4 bytes", end.Reason, StringComparison.Ordinal);
         Assert.EndsWith("half", run.Output.ToText(), StringComparison.Ordinal);
@@ -177,7 +177,7 @@ public sealed class HttpRunnerSpec
     [InlineData("http://localhost:1", "GET", "X Y", "v", "'X Y' is not a header's name")]
     [InlineData("http://localhost:1", "GET", "X", "a\r\nEvil: b", "the value of the header 'X' contains a line end")]
     public Task Rejects_an_invalid_URL_method_or_header(string url, string method, string header, string value, string reason) =>
-        Fails(new HttpWork { Url = url, Method = method, Headers = Headers((header, value)) }, reason);
+        AssertFailsAsync(new HttpWork { Url = url, Method = method, Headers = Headers((header, value)) }, reason);
 
     [Theory]
     [InlineData("", "stopped before the answer came", null)]
@@ -192,9 +192,9 @@ public sealed class HttpRunnerSpec
             await to.FlushAsync();
             await waiting.Task;
         });
-        var run = Runs.Of(new HttpWork { Url = server.Url });
-        var ending = Runs.EndOf(runner, run, stop.Token);
-        await Runs.Until(() => sent is "" ? server.Seen.Count > 0 : run.Output.Written > 0, "the request is under way");
+        var run = Runs.Create(new HttpWork { Url = server.Url });
+        var ending = Runs.RunToEndAsync(runner, run, stop.Token);
+        await Runs.Until(() => sent is "" ? server.Requests.Count > 0 : run.Output.Written > 0, "the request is under way");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed(reason, status), await ending);
         waiting.SetResult();
@@ -203,9 +203,9 @@ public sealed class HttpRunnerSpec
     private static ImmutableSortedDictionary<string, string> Headers(params (string Name, string Value)[] headers) =>
         headers.ToImmutableSortedDictionary(h => h.Name, h => h.Value);
 
-    private async Task Fails(HttpWork work, string reason)
+    private async Task AssertFailsAsync(HttpWork work, string reason)
     {
-        var end = await Runs.EndOf(runner, Runs.Of(work));
+        var end = await Runs.RunToEndAsync(runner, Runs.Create(work));
         Assert.Equal((Outcome.Failed, null), (end.Outcome, end.ExitCode));
         Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
     }

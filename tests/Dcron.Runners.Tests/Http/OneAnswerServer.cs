@@ -30,7 +30,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     internal sealed record Request(string Line, IReadOnlyDictionary<string, string> Headers, string Body, X509Certificate? Client);
 
-    public List<Request> Seen { get; } = [];
+    public List<Request> Requests { get; } = [];
 
     /// <summary>Whether to read further requests from a connection instead of closing it.</summary>
     public bool KeepsAlive { get; init; }
@@ -41,7 +41,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     public string Url => $"{(this.tls is null ? "http" : "https")}://localhost:{Port}/";
 
-    public static string Answer(string body, string status = "200 OK", string headers = "") =>
+    public static string FormatResponse(string body, string status = "200 OK", string headers = "") =>
         $"HTTP/1.1 {status}\r\nConnection: close\r\n{headers}Content-Length: {Encoding.UTF8.GetByteCount(body)}\r\n\r\n{body}";
 
     public async ValueTask DisposeAsync()
@@ -79,7 +79,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
                 do
                 {
                     var request = await ReadAsync(stream);
-                    lock (Seen) Seen.Add(request);
+                    lock (Requests) Requests.Add(request);
                     await this.answer(request, stream);
                 }
                 while (KeepsAlive);

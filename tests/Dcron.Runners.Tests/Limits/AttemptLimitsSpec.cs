@@ -7,9 +7,9 @@ namespace Dcron.Runners.Tests.Limits;
 /// <summary>Uses real rlimits. A plain directory fakes the cgroup, so these tests check its files but not the kernel's enforcement.</summary>
 public sealed class AttemptLimitsSpec : IDisposable
 {
-    private const string InCgroup = "limits { memory = 64MiB, cpu-percent = 150, processes = 20000, cgroup = \"DATA\" }";
+    private const string CgroupSettings = "limits { memory = 64MiB, cpu-percent = 150, processes = 20000, cgroup = \"DATA\" }";
 
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
 
     public AttemptLimitsSpec()
     {
@@ -22,9 +22,9 @@ public sealed class AttemptLimitsSpec : IDisposable
     [Fact]
     public async Task An_attempt_joins_its_cgroup_before_starting_and_still_receives_stdin()
     {
-        var work = InFolder("cd attempt-* && [ $(cat cgroup.procs) = $$ ] && grep -h . memory.max cpu.max pids.max ../cgroup.subtree_control && cat");
+        var work = ShellInDataDir("cd attempt-* && [ $(cat cgroup.procs) = $$ ] && grep -h . memory.max cpu.max pids.max ../cgroup.subtree_control && cat");
 
-        Assert.Equal(("", "67108864\n150000 100000\n20000\n+memory +cpu +pids\nfed\n"), await node.RunAsync(InCgroup, work with { Stdin = "fed\n" }));
+        Assert.Equal(("", "67108864\n150000 100000\n20000\n+memory +cpu +pids\nfed\n"), await node.RunAsync(CgroupSettings, work with { Stdin = "fed\n" }));
         Assert.Empty(node.Warnings);
     }
 
@@ -33,7 +33,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     [InlineData("echo max 3 > pids.events; exit 2", "exit code 2: it wanted more than the 20000 of dcron.executor.limits.processes")]
     [InlineData("echo oom 0 > memory.events; exit 2", "exit code 2")]
     public async Task Reports_the_limit_that_the_cgroup_events_show_was_hit(string command, string reason) =>
-        Assert.Equal((reason, ""), await node.RunAsync(InCgroup, InFolder("cd attempt-* || exit; " + command)));
+        Assert.Equal((reason, ""), await node.RunAsync(CgroupSettings, ShellInDataDir("cd attempt-* || exit; " + command)));
 
     [Fact]
     public async Task Moves_the_node_into_a_child_cgroup_and_removes_empty_cgroups()
@@ -41,7 +41,7 @@ public sealed class AttemptLimitsSpec : IDisposable
         node.Write("cgroup.procs", $"{Environment.ProcessId}\n");
         Directory.CreateDirectory(Path.Combine(node.Data, "attempt-of-an-earlier-process"));
 
-        await node.RunAsync(InCgroup, InFolder("rm attempt-*/*"));
+        await node.RunAsync(CgroupSettings, ShellInDataDir("rm attempt-*/*"));
 
         Assert.Equal($"{Environment.ProcessId}", File.ReadAllText(Path.Combine(Assert.Single(Directory.GetDirectories(node.Data)), "cgroup.procs")));
     }
@@ -51,11 +51,11 @@ public sealed class AttemptLimitsSpec : IDisposable
     {
         node.Write("gone/cgroup.procs", "");
         node.Write("gone/cgroup.controllers", "pids");
-        var rules = node.Rules("limits { processes = 5, cgroup = \"DATA/gone\" }");
+        var rules = node.CreateRules("limits { processes = 5, cgroup = \"DATA/gone\" }");
         Directory.Delete(Path.Combine(node.Data, "gone"), recursive: true);
         var inTheWay = node.Write("gone", "");
 
-        var (reason, _) = await node.RunAsync(rules, Runs.Of(InFolder("rm gone")));
+        var (reason, _) = await node.RunAsync(rules, Runs.Create(ShellInDataDir("rm gone")));
 
         Assert.StartsWith("not started: the limits of dcron.executor.limits could not be set", reason, StringComparison.Ordinal);
         Assert.True(File.Exists(inTheWay));
@@ -79,10 +79,10 @@ public sealed class AttemptLimitsSpec : IDisposable
     [Fact]
     public async Task Enables_its_controllers_again_after_they_were_turned_off()
     {
-        var rules = node.Rules(InCgroup);
+        var rules = node.CreateRules(CgroupSettings);
         node.Write("cgroup.subtree_control", "\n");
 
-        Assert.Equal(("", "+memory +cpu +pids"), await node.RunAsync(rules, Runs.Of(InFolder("cat cgroup.subtree_control"))));
+        Assert.Equal(("", "+memory +cpu +pids"), await node.RunAsync(rules, Runs.Create(ShellInDataDir("cat cgroup.subtree_control"))));
     }
 
     [Theory]
@@ -91,9 +91,9 @@ public sealed class AttemptLimitsSpec : IDisposable
     public async Task Kills_the_whole_cgroup_only_when_the_attempt_is_stopped(string command, bool isStopped, string written)
     {
         using var stop = new CancellationTokenSource();
-        var run = Runs.Of(InFolder($"cd attempt-* && : >cgroup.kill && echo ready && {command}"));
+        var run = Runs.Create(ShellInDataDir($"cd attempt-* && : >cgroup.kill && echo ready && {command}"));
 
-        var ending = RunnerSet.All(node.Rules(InCgroup)).RunAsync(run, stop.Token).AsTask();
+        var ending = RunnerSet.All(node.CreateRules(CgroupSettings)).RunAsync(run, stop.Token).AsTask();
         await Runs.Until(() => run.Output.ToText() == "ready\n", "it has started");
         if (isStopped) await stop.CancelAsync();
         await ending.WaitAsync(Patience, TimeProvider.System);
@@ -105,9 +105,9 @@ public sealed class AttemptLimitsSpec : IDisposable
     public async Task Falls_back_to_rlimits_and_warns_about_unenforced_limits()
     {
         node.Write("cgroup.controllers", "pids\n");
-        var greedy = new ShellWork { Arguments = ["dd", "if=/dev/zero", "of=/dev/null", "bs=100M", "count=1"], Environment = RuledNode.Map("LC_ALL=C") };
+        var greedy = new ShellWork { Arguments = ["dd", "if=/dev/zero", "of=/dev/null", "bs=100M", "count=1"], Environment = ConfiguredNode.ParsePairs("LC_ALL=C") };
 
-        var (_, output) = await node.RunAsync(InCgroup + "\nlimits.processes = 0", greedy);
+        var (_, output) = await node.RunAsync(CgroupSettings + "\nlimits.processes = 0", greedy);
 
         Assert.Contains("memory exhausted", output, StringComparison.Ordinal);
         Assert.Matches("lacks the controller 'memory'.*cpu-percent has no effect", Assert.Single(node.Warnings));
@@ -116,7 +116,7 @@ public sealed class AttemptLimitsSpec : IDisposable
     [Fact]
     public async Task Kills_a_command_that_exceeds_its_CPU_time() => Assert.Equal(
         ("killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time", ""),
-        await node.RunAsync("limits.cpu-time = 1s", InFolder("ulimit -c 0; while :; do :; done")));
+        await node.RunAsync("limits.cpu-time = 1s", ShellInDataDir("ulimit -c 0; while :; do :; done")));
 
     [Fact]
     public async Task Enforces_the_process_limit()
@@ -125,5 +125,5 @@ public sealed class AttemptLimitsSpec : IDisposable
         Assert.Matches("^began\n.*fork", (await node.RunAsync("limits.processes = 1", work)).Output);
     }
 
-    private ShellWork InFolder(string command) => new() { Command = command, WorkingDirectory = node.Data };
+    private ShellWork ShellInDataDir(string command) => new() { Command = command, WorkingDirectory = node.Data };
 }

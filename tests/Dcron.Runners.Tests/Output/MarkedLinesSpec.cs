@@ -16,9 +16,9 @@ public sealed class MarkedLinesSpec
         var command = OperatingSystem.IsWindows()
             ? "echo one two& echo bad>&2& echo worse>&2"
             : "printf one; echo bad >&2; echo ' two'; printf worse >/dev/stderr";
-        var run = Runs.Of(new ShellWork { Command = command, MarkStderr = true });
+        var run = Runs.Create(new ShellWork { Command = command, MarkStderr = true });
 
-        await Runs.EndOf(new ShellRunner(), run);
+        await Runs.RunToEndAsync(new ShellRunner(), run);
 
         Assert.Equal(["", "one two", "stderr: bad", "stderr: worse"], run.Output.ToText().Split(Environment.NewLine).Order(StringComparer.Ordinal));
     }
@@ -32,9 +32,9 @@ public sealed class MarkedLinesSpec
         // The order of the two readers is nondeterministic, so one run would prove little.
         for (var i = 0; i < 25; i++)
         {
-            var run = Runs.Of(new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true });
+            var run = Runs.Create(new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true });
 
-            await Runs.EndOf(new ShellRunner(), run);
+            await Runs.RunToEndAsync(new ShellRunner(), run);
 
             Assert.EndsWith($"\n{lines}\nstderr: fatal: boom\n", run.Output.ToText(), StringComparison.Ordinal);
         }
@@ -47,15 +47,15 @@ public sealed class MarkedLinesSpec
     public async Task Standard_error_is_read_whether_standard_output_is_endless_idle_or_closed(string command)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "cmd.exe cannot close its output or run a command in the background");
-        var run = Runs.Of(new ShellWork { Command = command, MarkStderr = true });
+        var run = Runs.Create(new ShellWork { Command = command, MarkStderr = true });
 
-        Assert.Equal(0, (await Runs.EndOf(new ShellRunner(), run)).ExitCode);
+        Assert.Equal(0, (await Runs.RunToEndAsync(new ShellRunner(), run)).ExitCode);
     }
 
     [Fact]
     public void Masks_a_secret_that_spans_several_short_lines()
     {
-        output.BeginMasking(new SecretMask(SecretForms.Of(["open\nsesame"])));
+        output.BeginMasking(new SecretMask(SecretForms.Generate(["open\nsesame"])));
         var lines = new MarkedLines(output, "! ");
 
         lines.Append("key open\nses"u8);

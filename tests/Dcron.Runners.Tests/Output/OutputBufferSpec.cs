@@ -7,13 +7,13 @@ namespace Dcron.Runners.Tests.Output;
 
 public sealed class OutputBufferSpec
 {
-    private static readonly string[] Letters = ["a", "ö", "漢", "🚀", "\n"];
+    private static readonly string[] SampleCharacters = ["a", "ö", "漢", "🚀", "\n"];
 
     [Fact]
     public void Is_empty_when_nothing_was_written()
     {
         var buffer = new OutputBuffer();
-        Assert.Equal(("", 0L, 0L), (buffer.ToText(), buffer.Cut, buffer.Written));
+        Assert.Equal(("", 0L, 0L), (buffer.ToText(), buffer.OmittedBytes, buffer.Written));
     }
 
     [Fact]
@@ -22,7 +22,7 @@ public sealed class OutputBufferSpec
         var buffer = new OutputBuffer(10);
         buffer.Append("hello");
         buffer.Append("world");
-        Assert.Equal(("helloworld", 0L), (buffer.ToText(), buffer.Cut));
+        Assert.Equal(("helloworld", 0L), (buffer.ToText(), buffer.OmittedBytes));
     }
 
     [Fact]
@@ -30,7 +30,7 @@ public sealed class OutputBufferSpec
     {
         var buffer = new OutputBuffer(10);
         buffer.Append("abcdefghijklmnopqrstuvwxyz");
-        Assert.Equal(("abcde\n[... 16 bytes cut ...]\nvwxyz", 16L), (buffer.ToText(), buffer.Cut));
+        Assert.Equal(("abcde\n[... 16 bytes cut ...]\nvwxyz", 16L), (buffer.ToText(), buffer.OmittedBytes));
     }
 
     [Fact]
@@ -41,7 +41,7 @@ public sealed class OutputBufferSpec
             whole.Append(bytes);
             var pieces = new OutputBuffer(capacity);
             foreach (var piece in bytes.Chunk(step)) pieces.Append(piece);
-            Assert.Equal((whole.ToText(), whole.Cut), (pieces.ToText(), pieces.Cut));
+            Assert.Equal((whole.ToText(), whole.OmittedBytes), (pieces.ToText(), pieces.OmittedBytes));
         });
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class OutputBufferSpec
             var parts = buffer.ToText().Split('\n');
             Assert.StartsWith(parts[0], text, StringComparison.Ordinal);
             Assert.EndsWith(parts[2], text, StringComparison.Ordinal);
-            Assert.Equal(buffer.Written, buffer.Cut + Encoding.UTF8.GetByteCount(parts[0]) + Encoding.UTF8.GetByteCount(parts[2]));
+            Assert.Equal(buffer.Written, buffer.OmittedBytes + Encoding.UTF8.GetByteCount(parts[0]) + Encoding.UTF8.GetByteCount(parts[2]));
         });
 
     [Fact]
@@ -91,7 +91,7 @@ public sealed class OutputBufferSpec
     {
         var buffer = new OutputBuffer(1000);
         Parallel.For(0, 1000, _ => buffer.Append("0123456789"));
-        Assert.Equal((10_000L, 9_000L), (buffer.Written, buffer.Cut));
+        Assert.Equal((10_000L, 9_000L), (buffer.Written, buffer.OmittedBytes));
         Assert.StartsWith("01234567890123456789", buffer.ToText(), StringComparison.Ordinal);
     }
 
@@ -109,7 +109,7 @@ public sealed class OutputBufferSpec
 
     [Fact]
     public void Incremental_reads_return_the_written_text_for_any_chunking() =>
-        Gen.Select(Gen.Int[0, 4].Select(i => Letters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9])
+        Gen.Select(Gen.Int[0, 4].Select(i => SampleCharacters[i]).Array[0, 60], Gen.Int[0, 80], Gen.Int[4, 20], Gen.Int[1, 9])
             .Seeded().Sample((letters, capacity, most, step) =>
         {
             var buffer = new OutputBuffer(capacity);

@@ -21,16 +21,16 @@ public sealed class OutputFileSpec : IDisposable
 
     private static readonly string Numbers = string.Concat(Enumerable.Range(1, 200_000).Select(number => $"{number}\n"));
 
-    private readonly RuledNode node = new();
-    private readonly ManualResetEventSlim disk = new();
+    private readonly ConfiguredNode node = new();
+    private readonly ManualResetEventSlim diskReleased = new();
 
     private string Folder => Path.Combine(node.Data, "logs");
 
-    private string Log => Path.Combine(Folder, "backup.20261124T070000Z.n1.2.log");
+    private string LogFile => Path.Combine(Folder, "backup.20261124T070000Z.n1.2.log");
 
     public void Dispose()
     {
-        disk.Set();
+        diskReleased.Set();
         node.Dispose();
     }
 
@@ -40,49 +40,49 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("output-file-limit = 1288895B")]
     public async Task The_file_has_the_whole_output_while_the_history_is_truncated(string settings)
     {
-        var ended = await RunAsync(Shell("seq 200000"), settings);
+        var ended = await RunAsync(CreateShellRun("seq 200000"), settings);
 
-        Assert.Equal(Numbers, File.ReadAllText(Log));
-        Assert.Equal(Numbers.Length - OutputBuffer.DefaultCapacity, ended.Output.Cut);
+        Assert.Equal(Numbers, File.ReadAllText(LogFile));
+        Assert.Equal(Numbers.Length - OutputBuffer.DefaultCapacity, ended.Output.OmittedBytes);
     }
 
     [Fact]
     public async Task The_history_has_only_the_file_path_if_output_is_not_kept_there() =>
-        Assert.Equal(Log, (await RunAsync(Shell("seq 200000", inHistory: false))).Output.ToText());
+        Assert.Equal(LogFile, (await RunAsync(CreateShellRun("seq 200000", inHistory: false))).Output.ToText());
 
     [Fact]
     public async Task The_file_grows_while_the_command_runs_and_never_has_part_of_a_secret()
     {
         node.Variables["DCRON_SECRET_A"] = "zq1zq2zq3zq4";
         var command = $"printf 'before zq1zq2'; until [ -e {node.Data}/go ]; do sleep 0.02; done; printf 'zq3zq4 after zq1zq2zq3'";
-        var running = RunAsync(Of(new ShellWork { Command = command, Environment = RuledNode.Map("S=${secret:a}") }));
+        var running = RunAsync(CreateRun(new ShellWork { Command = command, Environment = ConfiguredNode.ParsePairs("S=${secret:a}") }));
 
-        await Runs.Until(() => File.Exists(Log) && new FileInfo(Log).Length > 0, "the first output is in the file");
-        var early = File.ReadAllText(Log);
+        await Runs.Until(() => File.Exists(LogFile) && new FileInfo(LogFile).Length > 0, "the first output is in the file");
+        var early = File.ReadAllText(LogFile);
         node.Write("go", "");
         await running;
 
-        Assert.Equal(("before ", "before *** after ***"), (early, File.ReadAllText(Log)));
+        Assert.Equal(("before ", "before *** after ***"), (early, File.ReadAllText(LogFile)));
     }
 
     [Fact]
     public async Task Control_characters_and_invalid_bytes_are_replaced_as_in_the_history()
     {
-        var ended = await RunAsync(Shell(@"printf '\033[1m\000\t\377'; yes € | head -20000 | tr -d '\n'; printf '\342'"));
+        var ended = await RunAsync(CreateShellRun(@"printf '\033[1m\000\t\377'; yes € | head -20000 | tr -d '\n'; printf '\342'"));
 
-        Assert.Equal($"\u241b[1m\u2400\t\ufffd{new string('€', 20_000)}\ufffd", File.ReadAllText(Log));
-        Assert.Equal(ended.Output.ToText(), File.ReadAllText(Log));
+        Assert.Equal($"\u241b[1m\u2400\t\ufffd{new string('€', 20_000)}\ufffd", File.ReadAllText(LogFile));
+        Assert.Equal(ended.Output.ToText(), File.ReadAllText(LogFile));
     }
 
     [Fact]
     public async Task Truncates_the_file_with_a_note_at_the_limit_and_the_command_continues()
     {
-        var ended = await RunAsync(Shell("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false), "output-file-limit = 1KiB");
+        var ended = await RunAsync(CreateShellRun("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false), "output-file-limit = 1KiB");
 
         const string cut = "cut at 1KiB by dcron.executor.output-file-limit";
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
-        Assert.Equal($"{new string('€', 341)}\n[... {cut} ...]\n", File.ReadAllText(Log));
-        Assert.EndsWith($"€end\n{NotCopied}{Folder}: '{Log}' is {cut}]\n", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.Equal($"{new string('€', 341)}\n[... {cut} ...]\n", File.ReadAllText(LogFile));
+        Assert.EndsWith($"€end\n{NotCopied}{Folder}: '{LogFile}' is {cut}]\n", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
     [Theory]
@@ -90,11 +90,11 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData(true, "")]
     public async Task The_file_has_the_whole_body_of_an_HTTP_response(bool bodyOnly, string head)
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(Numbers));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(Numbers));
 
-        await RunAsync(Of(new HttpWork { Url = server.Url }, new OutputCopy(OutputPlace.File, Folder) { BodyOnly = bodyOnly }));
+        await RunAsync(CreateRun(new HttpWork { Url = server.Url }, new OutputCopy(OutputPlace.File, Folder) { BodyOnly = bodyOnly }));
 
-        Assert.Equal(head + Numbers, File.ReadAllText(Log));
+        Assert.Equal(head + Numbers, File.ReadAllText(LogFile));
     }
 
     [Fact]
@@ -102,32 +102,32 @@ public sealed class OutputFileSpec : IDisposable
     {
         var link = Directory.CreateSymbolicLink(Path.Combine(node.Data, "link"), Directory.CreateDirectory(Folder).FullName).FullName;
 
-        var ended = await RunAsync(Of(new ShellWork { Command = "seq 200000" }, new(OutputPlace.File, Folder, false), new(OutputPlace.File, link, false)));
+        var ended = await RunAsync(CreateRun(new ShellWork { Command = "seq 200000" }, new(OutputPlace.File, Folder, false), new(OutputPlace.File, link, false)));
 
-        Assert.Equal(Numbers, File.ReadAllText(Log));
-        Assert.Equal($"{Log}\n{Path.Combine(link, Path.GetFileName(Log))}", ended.Output.ToText());
+        Assert.Equal(Numbers, File.ReadAllText(LogFile));
+        Assert.Equal($"{LogFile}\n{Path.Combine(link, Path.GetFileName(LogFile))}", ended.Output.ToText());
     }
 
     [Fact]
     public async Task A_symlink_at_the_file_path_is_replaced_and_not_followed()
     {
         var other = node.Write("logs/other", "as it was");
-        File.CreateSymbolicLink(Log, other);
+        File.CreateSymbolicLink(LogFile, other);
 
-        await RunAsync(Shell("echo output"));
+        await RunAsync(CreateShellRun("echo output"));
 
-        Assert.Equal(("as it was", "output\n"), (File.ReadAllText(other), File.ReadAllText(Log)));
+        Assert.Equal(("as it was", "output\n"), (File.ReadAllText(other), File.ReadAllText(LogFile)));
     }
 
     [Fact]
     public async Task A_directory_that_became_a_symlink_after_the_check_is_not_written_to()
     {
-        var run = Shell("echo output", inHistory: false);
-        var files = OutputFile.AllOf(run.Attempt, node.Rules("allow.folders = [\"DATA/logs\"]").Allow);
-        var other = node.Write($"other/{Path.GetFileName(Log)}", "as it was");
+        var run = CreateShellRun("echo output", inHistory: false);
+        var files = OutputFile.AllForAttempt(run.Attempt, node.CreateRules("allow.folders = [\"DATA/logs\"]").Allow);
+        var other = node.Write($"other/{Path.GetFileName(LogFile)}", "as it was");
         Directory.CreateSymbolicLink(Folder, Path.GetDirectoryName(other)!);
 
-        var ended = await CopyAsync(run, await Runs.EndOf(new ShellRunner(), run with { OutputFiles = files }));
+        var ended = await CopyAsync(run, await Runs.RunToEndAsync(new ShellRunner(), run with { OutputFiles = files }));
 
         Assert.Equal("as it was", File.ReadAllText(other));
         Assert.StartsWith($"output\n{NotCopied}{Folder}: the folder is no longer '{Folder}'", ended.Output.ToText(), StringComparison.Ordinal);
@@ -139,17 +139,17 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("rm -r $(dirname $0)")]
     public async Task A_file_moved_or_deleted_during_the_run_is_rewritten_in_full(string collect)
     {
-        var ended = await RunAsync(Shell($"echo 0; until [ -s {Log} ]; do sleep 0.02; done; sh -c '{collect}' {Log}; seq 200000", inHistory: false));
+        var ended = await RunAsync(CreateShellRun($"echo 0; until [ -s {LogFile} ]; do sleep 0.02; done; sh -c '{collect}' {LogFile}; seq 200000", inHistory: false));
 
-        Assert.Equal((Log, $"0\n{Numbers}"), (ended.Output.ToText(), File.ReadAllText(Log)));
+        Assert.Equal((LogFile, $"0\n{Numbers}"), (ended.Output.ToText(), File.ReadAllText(LogFile)));
     }
 
     [Fact]
     public async Task A_file_can_be_made_to_appear_only_when_it_is_complete()
     {
-        await RunAsync(Shell($"echo first; until [ -s {Folder}/.*.tmp ]; do sleep 0.02; done; ls {Folder}; echo last"), "complete-output-files = on");
+        await RunAsync(CreateShellRun($"echo first; until [ -s {Folder}/.*.tmp ]; do sleep 0.02; done; ls {Folder}; echo last"), "complete-output-files = on");
 
-        Assert.Equal("first\nlast\n", File.ReadAllText(Log));
+        Assert.Equal("first\nlast\n", File.ReadAllText(LogFile));
         Assert.Single(Directory.GetFiles(Folder));
     }
 
@@ -158,19 +158,19 @@ public sealed class OutputFileSpec : IDisposable
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root");
         File.SetUnixFileMode(node.Data, File.GetUnixFileMode(node.Data) | UnixFileMode.OtherExecute);
-        var work = new ShellWork { Command = $"echo; until [ -s {Log} ]; do sleep 0.02; done; stat -c '%U %a' {Log}", User = "daemon" };
+        var work = new ShellWork { Command = $"echo; until [ -s {LogFile} ]; do sleep 0.02; done; stat -c '%U %a' {LogFile}", User = "daemon" };
 
-        await RunAsync(Of(work), "private-output-files = on");
+        await RunAsync(CreateRun(work), "private-output-files = on");
 
-        Assert.Equal("\ndaemon 600\n", File.ReadAllText(Log));
+        Assert.Equal("\ndaemon 600\n", File.ReadAllText(LogFile));
     }
 
     [Fact]
     public async Task A_full_disk_leaves_the_output_in_the_history()
     {
-        var run = OnDisk(Shell("seq 200000", inHistory: false), (_, _) => throw new IOException("No space left on device"));
+        var run = WithFileWriter(CreateShellRun("seq 200000", inHistory: false), (_, _) => throw new IOException("No space left on device"));
 
-        var ended = await CopyAsync(run, await Runs.EndOf(new ShellRunner(), run));
+        var ended = await CopyAsync(run, await Runs.RunToEndAsync(new ShellRunner(), run));
 
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
         Assert.EndsWith($"200000\n{NotCopied}{Folder}: No space left on device]\n", ended.Output.ToText(), StringComparison.Ordinal);
@@ -179,25 +179,25 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task A_slow_disk_applies_backpressure_and_loses_no_output()
     {
-        var run = OnHungDisk("seq 200000");
-        var running = Runs.EndOf(new ShellRunner(), run);
+        var run = CreateRunOnHungDisk("seq 200000");
+        var running = Runs.RunToEndAsync(new ShellRunner(), run);
 
-        await UntilHeldBackAsync(run);
+        await UntilQueueIsFullAsync(run);
         Assert.InRange(run.Output.Written, 0, 512 * 1024);
-        disk.Set();
+        diskReleased.Set();
         await CopyAsync(run, await running);
 
-        Assert.Equal(Numbers, File.ReadAllText(Log));
+        Assert.Equal(Numbers, File.ReadAllText(LogFile));
     }
 
     [Fact]
     public async Task A_write_to_a_hung_disk_times_out_and_the_command_continues()
     {
-        var run = OnHungDisk("seq 200000");
-        var running = Runs.EndOf(new ShellRunner(), run);
+        var run = CreateRunOnHungDisk("seq 200000");
+        var running = Runs.RunToEndAsync(new ShellRunner(), run);
 
-        await UntilHeldBackAsync(run);
-        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.Patience);
+        await UntilQueueIsFullAsync(run);
+        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.FileSystemTimeout);
         var ended = await CopyAsync(run, await running);
 
         Assert.Equal(Outcome.Succeeded, ended.Outcome);
@@ -208,13 +208,13 @@ public sealed class OutputFileSpec : IDisposable
     public async Task A_hung_disk_does_not_delay_a_stop()
     {
         using var stop = new CancellationTokenSource();
-        var run = OnHungDisk("yes");
-        var running = Runs.EndOf(new ShellRunner(), run, stop.Token);
+        var run = CreateRunOnHungDisk("yes");
+        var running = Runs.RunToEndAsync(new ShellRunner(), run, stop.Token);
 
-        await UntilHeldBackAsync(run);
+        await UntilQueueIsFullAsync(run);
         await stop.CancelAsync();
         var copying = CopyAsync(run, await running);
-        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.Patience);
+        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.FileSystemTimeout);
 
         Assert.EndsWith("did not respond within 10 s]\n", (await copying).Output.ToText(), StringComparison.Ordinal);
     }
@@ -222,12 +222,12 @@ public sealed class OutputFileSpec : IDisposable
     [Fact]
     public async Task The_file_of_a_shim_that_died_is_kept()
     {
-        var run = Shell("", inHistory: false);
-        node.Write(Log, "what the shim wrote");
+        var run = CreateShellRun("", inHistory: false);
+        node.Write(LogFile, "what the shim wrote");
 
         var ended = await CopyAsync(run, new RunEnd(Outcome.Lost, null, "") { Files = [] });
 
-        Assert.Equal("what the shim wrote", File.ReadAllText(Log));
+        Assert.Equal("what the shim wrote", File.ReadAllText(LogFile));
         Assert.StartsWith($"{NotCopied}{Folder}: the shim ended", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
@@ -236,17 +236,17 @@ public sealed class OutputFileSpec : IDisposable
     [InlineData("full", $"output{NotCopied}/logs: full]\n")]
     public void A_result_recorded_by_an_earlier_process_yields_the_same_history_output(string? failure, string expected)
     {
-        var run = Of(new ShellWork(), new OutputCopy(OutputPlace.File, "/logs", InHistory: false));
+        var run = CreateRun(new ShellWork(), new OutputCopy(OutputPlace.File, "/logs", InHistory: false));
         run.Output.Append("output");
         var end = RunEnd.Succeeded() with { Files = [new OutputFileResult("/logs", "/logs/a.log", failure)] };
 
-        Assert.Equal(expected, OutputCopier.AfterEarlierCopy(run.Attempt, run.Output, end.ToProto(1, default, null).ToRunEnd().Files).ToText());
+        Assert.Equal(expected, OutputCopier.GetHistoryOutputAfterEarlierCopy(run.Attempt, run.Output, end.ToProto(1, default, null).ToRunEnd().Files).ToText());
     }
 
     [Fact]
     public void All_output_file_properties_survive_serialization_to_the_shim()
     {
-        var file = new OutputFile(Shell("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real") { Limit = 1L << 40, IsPrivate = true, Owner = (0, 2) };
+        var file = new OutputFile(CreateShellRun("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real") { Limit = 1L << 40, IsPrivate = true, Owner = (0, 2) };
         var launch = new Launch("/bin/true", [], null, "/", new Dictionary<string, string>(), null);
         var command = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = [file] };
 
@@ -257,43 +257,43 @@ public sealed class OutputFileSpec : IDisposable
     public async Task A_shim_reports_the_result_once_the_file_is_complete()
     {
         var launch = new Launch("/bin/sh", ["-c", "seq 200000"], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
-        var files = OutputFile.AllOf(Shell("").Attempt, NodeRules.Default.Allow);
+        var files = OutputFile.AllForAttempt(CreateShellRun("").Attempt, NodeRules.Default.Allow);
         var start = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = files }.ToProto(hasScope: false);
         start.Held = new() { OutputLimit = 1000 };
 
         var ended = await new HeldCommand(start, TimeProvider.System).RunAsync(start, _ => throw new InvalidOperationException());
 
-        Assert.Equal(Numbers, File.ReadAllText(Log));
-        Assert.Equal(new OutputFileResult(Folder, Log, null), Assert.Single(ended.ToRunEnd().Files!));
+        Assert.Equal(Numbers, File.ReadAllText(LogFile));
+        Assert.Equal(new OutputFileResult(Folder, LogFile, null), Assert.Single(ended.ToRunEnd().Files!));
     }
 
     // The first batch hangs on the disk, so the queue behind it stays full.
-    private async Task UntilHeldBackAsync(Run run)
+    private async Task UntilQueueIsFullAsync(Run run)
     {
         await Runs.Until(() => File.Exists(Path.Combine(node.Data, "hung")), "the disk hangs");
-        await Runs.Until(() => run.Output.Files?.RoomAsync().IsCompleted is false, "the queue is full");
+        await Runs.Until(() => run.Output.Files?.WaitForSpaceAsync().IsCompleted is false, "the queue is full");
     }
 
-    private Run OnHungDisk(string command) => OnDisk(Shell(command) with { Clock = new FakeTimeProvider() }, (stream, bytes) =>
+    private Run CreateRunOnHungDisk(string command) => WithFileWriter(CreateShellRun(command) with { Clock = new FakeTimeProvider() }, (stream, bytes) =>
     {
-        if (!disk.IsSet) node.Write("hung", "");
-        disk.Wait();
+        if (!diskReleased.IsSet) node.Write("hung", "");
+        diskReleased.Wait();
         stream.Write(bytes.Span);
     });
 
-    private static Run OnDisk(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
-        run with { OutputFiles = [OutputFile.AllOf(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }] };
+    private static Run WithFileWriter(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
+        run with { OutputFiles = [OutputFile.AllForAttempt(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }] };
 
-    private Run Shell(string command, bool inHistory = true) => Of(new ShellWork { Command = command }, new OutputCopy(OutputPlace.File, Folder, inHistory));
+    private Run CreateShellRun(string command, bool inHistory = true) => CreateRun(new ShellWork { Command = command }, new OutputCopy(OutputPlace.File, Folder, inHistory));
 
-    private Run Of(WorkSpec work, params OutputCopy[] copies)
+    private Run CreateRun(WorkSpec work, params OutputCopy[] copies)
     {
-        var run = Runs.Of(work);
+        var run = Runs.Create(work);
         return run with { Attempt = run.Attempt with { CopyOutput = copies is [] ? [new OutputCopy(OutputPlace.File, Folder)] : [.. copies] } };
     }
 
     private async Task<WorkEnded> RunAsync(Run run, string settings = "") => await CopyAsync(
-        run, await RunnerSet.All(node.Rules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System));
+        run, await RunnerSet.All(node.CreateRules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System));
 
     private Task<WorkEnded> CopyAsync(Run run, RunEnd end)
     {

@@ -22,7 +22,7 @@ public sealed class OutputReplicaSpec
                 // A restarted node begins with an empty replica.
                 if (random.Next(5) == 0) (replica, sent) = (new OutputBuffer(capacity), 0);
 
-                var pieces = original.Since(sent);
+                var pieces = original.GetChunksSince(sent);
                 foreach (var (offset, bytes) in pieces)
                 {
                     replica.Replicate(offset, bytes);
@@ -30,12 +30,12 @@ public sealed class OutputReplicaSpec
                 }
 
                 Assert.True(pieces.Sum(piece => piece.Bytes.Length) <= capacity, $"seed {seed}: more was sent than is kept");
-                Assert.True(original.Since(sent).Count == 0, $"seed {seed}: something would be sent twice");
+                Assert.True(original.GetChunksSince(sent).Count == 0, $"seed {seed}: something would be sent twice");
                 var from = random.NextInt64(original.Written + 2);
-                Assert.Equal((seed, Seen(original, from)), (seed, Seen(replica, from)));
+                Assert.Equal((seed, Snapshot(original, from)), (seed, Snapshot(replica, from)));
             }
         }
     }
 
-    private static object Seen(OutputBuffer buffer, long from) => (buffer.Written, buffer.Cut, buffer.ToText(), buffer.Read(from, 1000, ended: false));
+    private static object Snapshot(OutputBuffer buffer, long from) => (buffer.Written, buffer.OmittedBytes, buffer.ToText(), buffer.Read(from, 1000, ended: false));
 }

@@ -15,20 +15,20 @@ public sealed class UnixHeadersSpec
     public async Task Constants_and_layouts_match_the_Linux_headers(string compiler)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "headers of Linux");
-        Assert.Equal("", await ComplaintsAsync(compiler, Unix.Linux));
-        Assert.Contains("pw_dir", await ComplaintsAsync(compiler, Unix.MacOS), StringComparison.Ordinal);
+        Assert.Equal("", await GetCompilerErrorsAsync(compiler, Unix.Linux));
+        Assert.Contains("pw_dir", await GetCompilerErrorsAsync(compiler, Unix.MacOS), StringComparison.Ordinal);
     }
 
     [Fact(Explicit = true)]
     public async Task Constants_and_layouts_match_the_macOS_headers() =>
-        Assert.Equal("", await ComplaintsAsync(Environment.GetEnvironmentVariable("CC") ?? "cc", Unix.MacOS));
+        Assert.Equal("", await GetCompilerErrorsAsync(Environment.GetEnvironmentVariable("CC") ?? "cc", Unix.MacOS));
 
-    private static string[] Claims(Unix unix) =>
+    private static string[] GetStaticAssertions(Unix unix) =>
     [
         $"SIGBUS == {unix.SigBus} && SIGSYS == {unix.SigSys} && SIGUSR1 == {unix.SigUsr1} && SIGUSR2 == {unix.SigUsr2}",
         $"SIGSTOP == {unix.SigStop} && SIGCONT == {unix.SigCont} && NSIG - 1 == {unix.LastSignal}",
         $"SIGKILL == {LibC.SigKill} && SIGTERM == {LibC.SigTerm} && SIGXCPU == {LibC.SigXCpu}",
-        .. Enumerable.Range(1, 31).Select(number => $"{ChildExit.NameOf(number, unix)} == {number}").Where(claim => claim[0] == 'S'),
+        .. Enumerable.Range(1, 31).Select(number => $"{ChildExit.GetSignalName(number, unix)} == {number}").Where(claim => claim[0] == 'S'),
         $"EAGAIN == {unix.EAgain} && EPERM == {LibC.EPerm} && ENOENT == {LibC.ENoEnt} && E2BIG == {LibC.E2Big} && ENOEXEC == {LibC.ENoExec}",
         $"ENOMEM == {LibC.ENoMem} && EACCES == {LibC.EAcces} && ENFILE == {LibC.ENFile} && EMFILE == {LibC.EMFile} && ERANGE == 34",
         $"X_OK == {LibC.CanExecute} && POLLHUP == 0x10 && offsetof(struct pollfd, revents) == 6",
@@ -44,14 +44,14 @@ public sealed class UnixHeadersSpec
         unix.HasProc ? "CLOCK_BOOTTIME == 7 && O_CLOEXEC == 0x80000" : "CLOCK_MONOTONIC_RAW == 4",
     ];
 
-    private static async Task<string> ComplaintsAsync(string compiler, Unix unix)
+    private static async Task<string> GetCompilerErrorsAsync(string compiler, Unix unix)
     {
         string[] headers = ["errno", "fcntl", "poll", "pwd", "signal", "spawn", "stddef", "time", "unistd", "sys/resource", "sys/wait"];
         var call = $"{compiler} -w -c -o /dev/null -D_GNU_SOURCE -DCLOSE_THE_REST={(unix.HasProc ? "0" : "POSIX_SPAWN_CLOEXEC_DEFAULT")} -x c -";
         var start = new ProcessStartInfo("sh", ["-c", call]) { RedirectStandardInput = true, RedirectStandardError = true, UseShellExecute = false };
         using var process = Process.Start(start)!;
         await process.StandardInput.WriteAsync(string.Concat(
-            headers.Select(header => $"#include <{header}.h>\n").Concat(Claims(unix).Select(claim => $"_Static_assert({claim}, \"{claim}\");\n"))));
+            headers.Select(header => $"#include <{header}.h>\n").Concat(GetStaticAssertions(unix).Select(claim => $"_Static_assert({claim}, \"{claim}\");\n"))));
         process.StandardInput.Close();
         return await process.StandardError.ReadToEndAsync();
     }

@@ -29,8 +29,8 @@ public sealed class WindowsTextSpec
     {
         var launch = new Launch("tidy.cmd", [], null, @"\\files\share", new Dictionary<string, string>(), null);
 
-        Assert.Contains("pushd", Assert.Throws<CannotStartException>(() => WindowsCommand.LineOf(launch)).Message);
-        Assert.Equal("tidy.exe", WindowsCommand.LineOf(launch with { Program = "tidy.exe" }).Program);
+        Assert.Contains("pushd", Assert.Throws<CannotStartException>(() => WindowsCommand.BuildCommandLine(launch)).Message);
+        Assert.Equal("tidy.exe", WindowsCommand.BuildCommandLine(launch with { Program = "tidy.exe" }).Program);
     }
 
     [Theory]
@@ -38,7 +38,7 @@ public sealed class WindowsTextSpec
     [InlineData("PowerShell.exe")]
     [InlineData("pwsh.exe")]
     public void Rejects_arguments_for_a_shell_that_would_execute_them(string shell) =>
-        Assert.Throws<CannotStartException>(() => WindowsCommand.RawArgumentsOf(shell, "report", hasArguments: true, Runs.Node));
+        Assert.Throws<CannotStartException>(() => WindowsCommand.GetRawShellArguments(shell, "report", hasArguments: true, Runs.Node));
 
     [Theory]
     [InlineData("ibm850", "Grüße, Fuß")]

@@ -19,7 +19,7 @@ public sealed class AllowanceSpec : IDisposable
 
     private static readonly ShellWork Echo = new() { Command = "echo ran" };
 
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
 
     public void Dispose() => node.Dispose();
 
@@ -37,10 +37,10 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("programs = [\"/opt/jobs/*\"]", "programs does not allow commands for a shell")]
     [InlineData("folders = []", null)]
     public Task Runs_an_allowed_command_or_names_the_rule_that_denies_it(string rule, string? refusal) =>
-        ExpectAsync(rule.Replace("ME", Environment.UserName, StringComparison.Ordinal), Echo, refusal);
+        AssertRunResultAsync(rule.Replace("ME", Environment.UserName, StringComparison.Ordinal), Echo, refusal);
 
     [Fact]
-    public Task Allow_lists_also_apply_to_no_op_jobs() => ExpectAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
+    public Task Allow_lists_also_apply_to_no_op_jobs() => AssertRunResultAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
 
     [Theory]
     [InlineData("programs = [\"/bin/echo\"]", "echo", null)]
@@ -59,27 +59,27 @@ public sealed class AllowanceSpec : IDisposable
         // A bare name is looked up in PATH, which may lack the system's directories.
         var echo = Environment.GetEnvironmentVariable("PATH")!.Split(':').Select(directory => Path.Combine(directory, "echo")).First(File.Exists);
         if (echo != "/usr/bin/echo") rule = rule.Replace("/bin/echo", echo, StringComparison.Ordinal);
-        return ExpectAsync(rule, new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data }, refusal);
+        return AssertRunResultAsync(rule, new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data }, refusal);
     }
 
     [Fact]
     public async Task A_custom_shell_or_variable_cannot_subvert_an_allowed_command()
     {
         const string listed = "commands = [\"echo ran\"]";
-        await ExpectAsync(listed, Echo with { Shell = "/bin/echo" }, "commands does not allow the program");
-        await ExpectAsync(listed, Echo with { Shell = "/bin/sh", Environment = RuledNode.Map("LANG=C") }, null);
-        await ExpectAsync(listed, Echo with { Environment = RuledNode.Map("PATH=/tmp") }, "environment does not allow the variable 'PATH'");
-        await ExpectAsync(listed + ", environment = [PATH]", Echo with { Environment = RuledNode.Map("PATH=/tmp") }, null);
-        await ExpectAsync("environment = [\"APP_*\"]", Echo with { Environment = RuledNode.Map("LANG=C") }, "environment");
+        await AssertRunResultAsync(listed, Echo with { Shell = "/bin/echo" }, "commands does not allow the program");
+        await AssertRunResultAsync(listed, Echo with { Shell = "/bin/sh", Environment = ConfiguredNode.ParsePairs("LANG=C") }, null);
+        await AssertRunResultAsync(listed, Echo with { Environment = ConfiguredNode.ParsePairs("PATH=/tmp") }, "environment does not allow the variable 'PATH'");
+        await AssertRunResultAsync(listed + ", environment = [PATH]", Echo with { Environment = ConfiguredNode.ParsePairs("PATH=/tmp") }, null);
+        await AssertRunResultAsync("environment = [\"APP_*\"]", Echo with { Environment = ConfiguredNode.ParsePairs("LANG=C") }, "environment");
     }
 
     [Fact]
     public async Task Passes_loader_variables_to_the_job_but_not_to_its_root_wrapper()
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root");
-        var work = new ShellWork { Command = "env | grep LD_LIB", User = "daemon", Environment = RuledNode.Map("LD_LIBRARY_PATH=/a \"$(b)") };
+        var work = new ShellWork { Command = "env | grep LD_LIB", User = "daemon", Environment = ConfiguredNode.ParsePairs("LD_LIBRARY_PATH=/a \"$(b)") };
 
-        Assert.DoesNotContain("LD_LIBRARY_PATH", Launch.Of(work, Runs.Of(work), new NodeEnvironment(RuledNode.Map())).Environment.Keys);
+        Assert.DoesNotContain("LD_LIBRARY_PATH", Launch.Create(work, Runs.Create(work), new NodeEnvironment(ConfiguredNode.ParsePairs())).Environment.Keys);
         Assert.Equal(("", "LD_LIBRARY_PATH=/a \"$(b)\n"), await node.RunAsync("allow.users = [\"*\", \"!root\"]", work));
     }
 
@@ -91,7 +91,7 @@ public sealed class AllowanceSpec : IDisposable
     {
         foreach (var name in (string[])["srv/a", "srv2/a"]) node.Write(name, "");
         Directory.CreateSymbolicLink(Path.Combine(node.Data, "srv/out"), "../srv2");
-        return ExpectAsync("folders = [\"DATA/srv\"]", Echo with { WorkingDirectory = Path.Combine(node.Data, folder) }, refusal);
+        return AssertRunResultAsync("folders = [\"DATA/srv\"]", Echo with { WorkingDirectory = Path.Combine(node.Data, folder) }, refusal);
     }
 
     [Theory]
@@ -99,7 +99,7 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("users = [daemon]", "users does not allow the node's own account")]
     public async Task Writes_no_output_file_that_a_rule_denies(string rule, string refusal)
     {
-        var (rules, run) = (node.Rules("allow." + rule), WithOutputFile());
+        var (rules, run) = (node.CreateRules("allow." + rule), WithOutputFile());
 
         Assert.StartsWith(Refused + refusal, (await node.RunAsync(rules, run)).Reason, StringComparison.Ordinal);
         await CopyAsync(run, rules);
@@ -121,7 +121,7 @@ public sealed class AllowanceSpec : IDisposable
     [Fact]
     public async Task No_job_may_use_the_node_certificate()
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
         var work = new HttpWork { Url = server.Url, Tls = new HttpTls(false, null, node.Write("trust/node.pem", ""), null) };
 
         Assert.Contains("no job may use the client certificate 'DATA/trust/node.pem'", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
@@ -133,9 +133,9 @@ public sealed class AllowanceSpec : IDisposable
     {
         var key = node.Write("own.key", "");
         var config = ConfigurationFactory.ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}").WithFallback(DcronSettings.Reference);
-        var run = Runs.Of(new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) });
+        var run = Runs.Create(new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) });
 
-        Assert.Throws<NotAllowedException>(() => NodeRules.Of(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt));
+        Assert.Throws<NotAllowedException>(() => NodeRules.Create(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt));
     }
 
     [Theory]
@@ -148,23 +148,23 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("https://example.test/hooks/*", "https://example.test/hooks/%2e%2e/admin", false)]
     public void Matches_a_URL_component_by_component(string pattern, string url, bool allowed) => Assert.Equal(
         allowed ? null : typeof(NotAllowedException),
-        Record.Exception(() => node.Rules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))?.GetType());
+        Record.Exception(() => node.CreateRules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))?.GetType());
 
     [Fact]
     public async Task Sends_nothing_to_a_denied_URL_even_after_a_redirect()
     {
-        await using var other = new OneAnswerServer(OneAnswerServer.Answer(""));
-        await using var first = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", $"Location: {other.Url}\r\n"));
+        await using var other = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
+        await using var first = new OneAnswerServer(OneAnswerServer.FormatResponse("", "302 Found", $"Location: {other.Url}\r\n"));
 
         foreach (var url in (string[])[first.Url, other.Url])
-            await ExpectAsync($"urls = [\"{first.Url}*\"]", new HttpWork { Url = url }, $"urls does not allow the address '{other.Url}'");
+            await AssertRunResultAsync($"urls = [\"{first.Url}*\"]", new HttpWork { Url = url }, $"urls does not allow the address '{other.Url}'");
 
-        Assert.Equal((1, 0), (first.Seen.Count, other.Seen.Count));
+        Assert.Equal((1, 0), (first.Requests.Count, other.Requests.Count));
     }
 
     private Run WithOutputFile()
     {
-        var run = Runs.Of(Echo);
+        var run = Runs.Create(Echo);
         return run with { Attempt = run.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "logs"))] } };
     }
 
@@ -172,7 +172,7 @@ public sealed class AllowanceSpec : IDisposable
         new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
             .CopyAsync(new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output), rules.Allow, CancellationToken.None).AsTask();
 
-    private async Task ExpectAsync(string rules, WorkSpec work, string? refusal)
+    private async Task AssertRunResultAsync(string rules, WorkSpec work, string? refusal)
     {
         var (reason, output) = await node.RunAsync($"allow {{ {rules} }}", work, "team=web");
         if (refusal is null) Assert.Equal("", reason);

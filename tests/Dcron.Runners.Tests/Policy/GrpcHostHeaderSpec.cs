@@ -5,7 +5,7 @@ namespace Dcron.Runners.Tests.Policy;
 /// <summary>A proxy routes a gRPC call by its Host header, so a job that could set it would get around <c>allow.urls</c>.</summary>
 public sealed class GrpcHostHeaderSpec : IDisposable
 {
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
 
     public void Dispose() => node.Dispose();
 
@@ -20,9 +20,9 @@ public sealed class GrpcHostHeaderSpec : IDisposable
         var connector = new CountingConnector(kind);
         var url = kind == ConnectorKind.Grpc ? "http://localhost:1/a.Service/Call" : "nats://localhost:1";
         var work = new ConnectorWork { Connector = kind }.With("url", url).With(ConnectorWork.Header + header, "other.localhost");
-        var rules = node.Rules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
+        var rules = node.CreateRules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
 
-        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Of(work), CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
+        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Create(work), CancellationToken.None).AsTask().WaitAsync(Patience, TimeProvider.System);
 
         Assert.Equal(allowed ? 1 : 0, connector.Calls);
         Assert.Matches(allowed ? "^$" : $"^not sent: work.headers.{header} ", end.Reason);

@@ -29,7 +29,7 @@ public sealed class InheritedVariablesSpec
     [InlineData("executor.inherit-environment = [DCRON_SECRET_A]", "DCRON_SECRET_A", false)]
     [InlineData("executor.inherit-environment = [OTEL_EXPORTER_OTLP_HEADERS]", "OTEL_EXPORTER_OTLP_HEADERS", false)]
     public void A_job_inherits_what_is_listed_except_the_credentials_of_the_node(string settings, string name, bool inherited) =>
-        Assert.Equal(inherited, EnvironmentOf(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
+        Assert.Equal(inherited, BuildJobEnvironment(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
 
     [Theory]
     [InlineData("", null, Programs.DefaultPath)]
@@ -38,14 +38,14 @@ public sealed class InheritedVariablesSpec
     public void A_job_always_has_a_path(string settings, string? ofNode, string expected)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
-        Assert.Equal(expected, EnvironmentOf(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]);
+        Assert.Equal(expected, BuildJobEnvironment(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]);
     }
 
     [Fact]
     public void A_job_inherits_by_the_current_rules_and_nothing_from_an_earlier_job()
     {
         var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
-        var (first, second) = (RulesOf("executor.inherit-environment = [A]").Inherited, RulesOf("executor.inherit-environment = [B]").Inherited);
+        var (first, second) = (ParseRules("executor.inherit-environment = [A]").Inherited, ParseRules("executor.inherit-environment = [B]").Inherited);
 
         node.Copy(first)["OF_A_JOB"] = "secret";
 
@@ -54,15 +54,15 @@ public sealed class InheritedVariablesSpec
         Assert.Equal(["A"], node.Copy(first).Keys);
     }
 
-    private static IReadOnlyDictionary<string, string> EnvironmentOf(string settings, Hashtable ofNode)
+    private static IReadOnlyDictionary<string, string> BuildJobEnvironment(string settings, Hashtable ofNode)
     {
         var work = new ShellWork { Command = "exit 0" };
-        return Launch.Of(work, Runs.Of(work) with { Rules = RulesOf(settings) }, new NodeEnvironment(ofNode)).Environment;
+        return Launch.Create(work, Runs.Create(work) with { Rules = ParseRules(settings) }, new NodeEnvironment(ofNode)).Environment;
     }
 
-    private static NodeRules RulesOf(string settings)
+    private static NodeRules ParseRules(string settings)
     {
         var config = ConfigurationFactory.ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}").WithFallback(DcronSettings.Reference);
-        return NodeRules.Of(RunnerSettings.Read(config), _ => null, Assert.Fail);
+        return NodeRules.Create(RunnerSettings.Read(config), _ => null, Assert.Fail);
     }
 }

@@ -17,7 +17,7 @@ public sealed class TeamRulesSpec : IDisposable
 
     private static readonly ShellWork Echo = new() { Command = "echo ran" };
 
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
 
     public void Dispose() => node.Dispose();
 
@@ -30,7 +30,7 @@ public sealed class TeamRulesSpec : IDisposable
     public async Task Label_allow_lists_restrict_only_matching_jobs_and_other_labels_cannot_lift_them(string list)
     {
         var settings = $"allow-by-label {{ \"team=a\" {{ {list} }}\n\"example.org/tier=*\" {{ users = [\"*\"] }} }}";
-        var work = Echo with { WorkingDirectory = node.Data, Environment = RuledNode.Map("LANG=C") };
+        var work = Echo with { WorkingDirectory = node.Data, Environment = ConfiguredNode.ParsePairs("LANG=C") };
 
         Assert.Equal(("", "ran\n"), await node.RunAsync(settings, work, "team=b"));
         var (reason, _) = await node.RunAsync(settings, work, "team=a", "example.org/tier=1");
@@ -45,13 +45,13 @@ public sealed class TeamRulesSpec : IDisposable
     [Fact]
     public async Task Label_allow_lists_apply_to_redirects()
     {
-        await using var other = new OneAnswerServer(OneAnswerServer.Answer(""));
-        await using var first = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", $"Location: {other.Url}\r\n"));
+        await using var other = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
+        await using var first = new OneAnswerServer(OneAnswerServer.FormatResponse("", "302 Found", $"Location: {other.Url}\r\n"));
 
         var (reason, _) = await node.RunAsync($"allow-by-label {{ \"team=a\".urls = [\"{first.Url}*\"] }}", new HttpWork { Url = first.Url }, "team=a");
 
         Assert.StartsWith(Refused + "allow-by-label.\"team=a\".urls", reason, StringComparison.Ordinal);
-        Assert.Empty(other.Seen);
+        Assert.Empty(other.Requests);
     }
 
     [Theory]
@@ -72,7 +72,7 @@ public sealed class TeamRulesSpec : IDisposable
     [InlineData("team=*", "team", "", true)]
     [InlineData("team=a=b", "team", "a=b", true)]
     public void Compares_the_name_and_the_value_of_a_label_separately(string entry, string name, string value, bool allowed) => Assert.Equal(
-        allowed, Record.Exception(() => new AllowRule("rule", [entry]).CheckLabels(RuledNode.Map().Add(name, value))) is not NotAllowedException);
+        allowed, Record.Exception(() => new AllowRule("rule", [entry]).CheckLabels(ConfiguredNode.ParsePairs().Add(name, value))) is not NotAllowedException);
 
     [Theory]
     [InlineData("a/..%2Fb/x", null, false)]
@@ -85,13 +85,13 @@ public sealed class TeamRulesSpec : IDisposable
     [InlineData("a/x", "a.localhost", true)]
     public async Task Sends_no_request_that_a_proxy_would_route_outside_the_allow_list(string path, string? host, bool allowed)
     {
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse(""));
         var settings = $"allow.urls = [\"{server.Url}a/*\", \"!{server.Url}a/admin/*\", \"http://a.localhost:*/a/*\"]";
-        var work = new HttpWork { Url = server.Url + path, Headers = host is null ? RuledNode.Map() : RuledNode.Map("host=" + host) };
+        var work = new HttpWork { Url = server.Url + path, Headers = host is null ? ConfiguredNode.ParsePairs() : ConfiguredNode.ParsePairs("host=" + host) };
 
         var (reason, _) = await node.RunAsync(settings, work);
 
-        Assert.Equal((allowed, allowed ? 1 : 0), (!reason.StartsWith(Refused + "allow.urls", StringComparison.Ordinal), server.Seen.Count));
+        Assert.Equal((allowed, allowed ? 1 : 0), (!reason.StartsWith(Refused + "allow.urls", StringComparison.Ordinal), server.Requests.Count));
     }
 
     [Fact]
@@ -113,10 +113,10 @@ public sealed class TeamRulesSpec : IDisposable
 
     private async Task<string[]> CopyAsync(string settings, ShellWork work)
     {
-        var run = Runs.Of(work);
-        var attempt = run.Attempt with { Labels = RuledNode.Map("team=a"), CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "b"))] };
+        var run = Runs.Create(work);
+        var attempt = run.Attempt with { Labels = ConfiguredNode.ParsePairs("team=a"), CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "b"))] };
         await new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
-            .CopyAsync(new WorkEnded(attempt, Outcome.Succeeded, 0, "", default, run.Output), node.Rules(settings).Allow, CancellationToken.None);
+            .CopyAsync(new WorkEnded(attempt, Outcome.Succeeded, 0, "", default, run.Output), node.CreateRules(settings).Allow, CancellationToken.None);
         return Directory.GetFiles(node.Data, "*", SearchOption.AllDirectories);
     }
 }

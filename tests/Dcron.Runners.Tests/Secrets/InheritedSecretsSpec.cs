@@ -14,7 +14,7 @@ public sealed class InheritedSecretsSpec
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs sh");
         var variables = new Hashtable { ["DB_PASSWORD"] = "pelican-4711", ["TOKEN_FILE"] = "/run/token-file", ["GREETING"] = "hello-world" };
         var runners = new RunnerSet(new ShellRunner { Variables = new NodeEnvironment(variables) });
-        var run = Runs.Of(new ShellWork { Command = "echo $DB_PASSWORD $TOKEN_FILE $GREETING" });
+        var run = Runs.Create(new ShellWork { Command = "echo $DB_PASSWORD $TOKEN_FILE $GREETING" });
 
         await runners.RunAsync(run with { Cron = isContainer ? new CronLaunch { InheritsEnvironment = true } : null }, CancellationToken.None);
 

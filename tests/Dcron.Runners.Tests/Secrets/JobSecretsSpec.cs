@@ -8,31 +8,31 @@ namespace Dcron.Runners.Tests.Secrets;
 
 public sealed class JobSecretsSpec : IDisposable
 {
-    private const string Value = "horse \"battery\"/staple&1", Named = "${secret:db-password}";
+    private const string SecretValue = "horse \"battery\"/staple&1", SecretReference = "${secret:db-password}";
 
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
 
     public void Dispose() => node.Dispose();
 
     [Fact]
     public async Task A_process_receives_the_secret_and_its_output_is_masked()
     {
-        node.Write("secrets/db-password", Value + "\n");
-        var work = Shell("""echo "$S|$1|$(cat)|"'${secret:db-password}' | tee got""") with { Arguments = ["-p" + Named], Stdin = Named };
+        node.Write("secrets/db-password", SecretValue + "\n");
+        var work = Shell("""echo "$S|$1|$(cat)|"'${secret:db-password}' | tee got""") with { Arguments = ["-p" + SecretReference], Stdin = SecretReference };
 
-        Assert.Equal(("", $"***|-p***|***|{Named}\n"), await node.RunAsync("", work));
-        Assert.Equal($"{Value}|-p{Value}|{Value}|{Named}\n", File.ReadAllText(Path.Combine(node.Data, "got")));
+        Assert.Equal(("", $"***|-p***|***|{SecretReference}\n"), await node.RunAsync("", work));
+        Assert.Equal($"{SecretValue}|-p{SecretValue}|{SecretValue}|{SecretReference}\n", File.ReadAllText(Path.Combine(node.Data, "got")));
     }
 
     [Fact]
     public async Task A_server_receives_the_secret_and_the_logged_request_and_response_are_masked()
     {
-        node.Write("secrets/db-password", Value);
-        await using var server = new OneAnswerServer(OneAnswerServer.Answer($"you said {Value}"));
+        node.Write("secrets/db-password", SecretValue);
+        await using var server = new OneAnswerServer(OneAnswerServer.FormatResponse($"you said {SecretValue}"));
 
-        var (_, output) = await node.RunAsync("", new HttpWork { Url = server.Url, Headers = RuledNode.Map("X-Key=" + Named), Body = Named, Verbose = true });
+        var (_, output) = await node.RunAsync("", new HttpWork { Url = server.Url, Headers = ConfiguredNode.ParsePairs("X-Key=" + SecretReference), Body = SecretReference, Verbose = true });
 
-        Assert.Equal((Value, Value), (server.Seen[0].Headers["X-Key"], server.Seen[0].Body));
+        Assert.Equal((SecretValue, SecretValue), (server.Requests[0].Headers["X-Key"], server.Requests[0].Body));
         Assert.Contains("X-Key: ***\n", output, StringComparison.Ordinal);
         Assert.EndsWith("you said ***", output, StringComparison.Ordinal);
     }
@@ -40,8 +40,8 @@ public sealed class JobSecretsSpec : IDisposable
     [Fact]
     public async Task Masks_the_secret_in_a_failure_reason()
     {
-        node.Write("secrets/db-password", Value);
-        var (reason, _) = await node.RunAsync("", new ShellWork { Arguments = ["nothing"], Environment = RuledNode.Map("PATH=" + Named) });
+        node.Write("secrets/db-password", SecretValue);
+        var (reason, _) = await node.RunAsync("", new ShellWork { Arguments = ["nothing"], Environment = ConfiguredNode.ParsePairs("PATH=" + SecretReference) });
         Assert.EndsWith("(PATH is ***)", reason, StringComparison.Ordinal);
     }
 
@@ -67,7 +67,7 @@ public sealed class JobSecretsSpec : IDisposable
     public void Reads_a_secret_file_with_a_byte_order_mark_or_trailing_newline(string bytes, string value)
     {
         File.WriteAllBytes(node.Write("secrets/a", ""), Convert.FromHexString(bytes));
-        Assert.Equal(value, node.Rules("").Secrets.Read("a", Runs.Of(new NoopWork()).Attempt, "n1"));
+        Assert.Equal(value, node.CreateRules("").Secrets.Read("a", Runs.Create(new NoopWork()).Attempt, "n1"));
     }
 
     [Theory]
@@ -87,7 +87,7 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("\"DB.Password\"")]
     public async Task Restricts_a_secret_by_label_for_any_spelling_of_its_name(string key)
     {
-        node.Variables["DCRON_SECRET_DB_PASSWORD"] = Value;
+        node.Variables["DCRON_SECRET_DB_PASSWORD"] = SecretValue;
         var rule = $"secrets {{ {key} = [\"team=db\"] }}";
 
         Assert.Equal(("", "***\n"), await node.RunAsync(rule, Shell("echo $S"), "team=db"));
@@ -99,7 +99,7 @@ public sealed class JobSecretsSpec : IDisposable
     public async Task Leaves_text_that_is_not_a_secret_reference_unchanged()
     {
         const string script = "${secret:-none} ${secret:0:4} $${HOME} ${secret:../x} ";
-        Assert.Equal(("", script + Named), await node.RunAsync("", new ShellWork { Command = "cat", Stdin = script + "$" + Named }));
+        Assert.Equal(("", script + SecretReference), await node.RunAsync("", new ShellWork { Command = "cat", Stdin = script + "$" + SecretReference }));
     }
 
     [Theory]
@@ -108,24 +108,24 @@ public sealed class JobSecretsSpec : IDisposable
     [InlineData("2: second line\r\n", @"^2: \*{3}\r\n$")]
     [InlineData("cut: horse \"batt", @"^cut: \*{3}$")]
     [InlineData("a horse", "^a horse$")]
-    public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) => Assert.Matches(shown, SecretMask.Hide(SecretForms.Of([Value, "first\nsecond line\n"]), text));
+    public void Masks_encoded_multi_line_and_truncated_forms_of_a_secret(string text, string shown) => Assert.Matches(shown, SecretMask.Hide(SecretForms.Generate([SecretValue, "first\nsecond line\n"]), text));
 
     [Theory]
     [InlineData("")]
     [InlineData(":")]
     [InlineData("a:")]
     public void Masks_base64_wherever_the_secret_begins(string before) => Assert.Matches(
-        @"^.{0,3}\*{3}.{0,4}$", SecretMask.Hide(SecretForms.Of([Value]), Convert.ToBase64String(Encoding.UTF8.GetBytes(before + Value + "\n"))));
+        @"^.{0,3}\*{3}.{0,4}$", SecretMask.Hide(SecretForms.Generate([SecretValue]), Convert.ToBase64String(Encoding.UTF8.GetBytes(before + SecretValue + "\n"))));
 
     [Fact]
     public void Masking_does_not_depend_on_how_the_output_is_chunked()
     {
-        var forms = SecretForms.Of(["abababab", "ababcdcdä"]);
+        var forms = SecretForms.Generate(["abababab", "ababcdcdä"]);
         Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Seeded().Sample((words, size) =>
         {
             var (text, mask) = (string.Concat(words), new SecretMask(forms));
-            var pieces = Encoding.UTF8.GetBytes(text).Chunk(size).SelectMany(piece => mask.Pass(piece).ToArray()).ToList();
-            var shown = Encoding.UTF8.GetString([.. pieces, .. mask.End()]);
+            var pieces = Encoding.UTF8.GetBytes(text).Chunk(size).SelectMany(piece => mask.Process(piece).ToArray()).ToList();
+            var shown = Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]);
 
             Assert.Equal(SecretMask.Hide(forms, text), shown);
             Assert.DoesNotMatch("abababab|ababcdcdä", shown);
@@ -133,5 +133,5 @@ public sealed class JobSecretsSpec : IDisposable
         });
     }
 
-    private ShellWork Shell(string command) => new() { Command = command, Environment = RuledNode.Map("S=" + Named), WorkingDirectory = node.Data };
+    private ShellWork Shell(string command) => new() { Command = command, Environment = ConfiguredNode.ParsePairs("S=" + SecretReference), WorkingDirectory = node.Data };
 }

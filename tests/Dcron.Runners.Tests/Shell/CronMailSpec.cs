@@ -11,14 +11,14 @@ namespace Dcron.Runners.Tests.Shell;
 [UnsupportedOSPlatform("windows")]
 public sealed class CronMailSpec : IDisposable
 {
-    private const UnixFileMode Everyone = (UnixFileMode)0b111_111_111;
+    private const UnixFileMode AllPermissions = (UnixFileMode)0b111_111_111;
 
-    private readonly RuledNode node = new();
+    private readonly ConfiguredNode node = new();
     private readonly FakeTimeProvider clock = new();
-    private CronLaunch line;
+    private CronLaunch cronLaunch;
     private string user = Environment.UserName;
 
-    public CronMailSpec() => line = new CronLaunch { Sendmail = Sendmail("{ echo \"$@\"; cat; } >mail"), MayUseSecrets = true };
+    public CronMailSpec() => cronLaunch = new CronLaunch { Sendmail = WriteFakeSendmail("{ echo \"$@\"; cat; } >mail"), MayUseSecrets = true };
 
     private string? Mail => Path.Combine(node.Data, "mail") is var file && File.Exists(file) ? File.ReadAllText(file) : null;
 
@@ -64,7 +64,7 @@ public sealed class CronMailSpec : IDisposable
     [InlineData("echo report; false", "MAILTO=ops", true, true)]
     public async Task Mails_only_non_empty_output_as_MAILTO_and_the_failure_filter_allow(string command, string variable, bool onlyFailures, bool isMailed)
     {
-        line = line with { MailsOnlyFailures = onlyFailures };
+        cronLaunch = cronLaunch with { MailsOnlyFailures = onlyFailures };
         Assert.DoesNotContain("mailed", (await RunAsync(command, variable)).Output, StringComparison.Ordinal);
         Assert.Equal(isMailed, Mail is not null);
     }
@@ -72,8 +72,8 @@ public sealed class CronMailSpec : IDisposable
     [Fact]
     public void Sends_nothing_for_an_ordinary_job()
     {
-        var work = new ShellWork { Command = "echo report", Environment = RuledNode.Map("MAILTO=ops") };
-        Assert.Null(CronMail.Of(work, Runs.Of(work)));
+        var work = new ShellWork { Command = "echo report", Environment = ConfiguredNode.ParsePairs("MAILTO=ops") };
+        Assert.Null(CronMail.ForRun(work, Runs.Create(work)));
     }
 
     [Theory]
@@ -94,7 +94,7 @@ public sealed class CronMailSpec : IDisposable
         await RunAsync("seq 100000");
         Assert.EndsWith($"\n\n{string.Join('\n', Enumerable.Range(1, 100_000))}\n", Mail, StringComparison.Ordinal);
 
-        await node.RunAsync(node.Rules("output-file-limit = 1MiB"), RunOf("seq 200000"));
+        await node.RunAsync(node.CreateRules("output-file-limit = 1MiB"), CreateRun("seq 200000"));
         Assert.EndsWith("by dcron.executor.output-file-limit ...]\n", Mail, StringComparison.Ordinal);
     }
 
@@ -112,8 +112,8 @@ public sealed class CronMailSpec : IDisposable
     public async Task Runs_sendmail_as_the_account_without_the_files_variables()
     {
         Assert.SkipUnless(Account.NodeIsRoot, "needs root on Linux");
-        File.SetUnixFileMode(node.Data, Everyone);
-        Sendmail("cat >/dev/null; echo $(id -un) ${A-none} >mail");
+        File.SetUnixFileMode(node.Data, AllPermissions);
+        WriteFakeSendmail("cat >/dev/null; echo $(id -un) ${A-none} >mail");
         user = "daemon";
 
         await RunAsync("echo report", "A=1");
@@ -124,10 +124,10 @@ public sealed class CronMailSpec : IDisposable
     [Fact]
     public async Task Notes_a_failing_or_missing_sendmail_without_failing_the_job()
     {
-        Sendmail("echo queue is full >&2; exit 75");
+        WriteFakeSendmail("echo queue is full >&2; exit 75");
         Assert.Equal(("", "report\n\n[the output was not mailed: sendmail failed (exit code 75) queue is full]\n"), await RunAsync("echo report"));
 
-        File.Delete(line.Sendmail!);
+        File.Delete(cronLaunch.Sendmail!);
         var (reason, output) = await RunAsync("echo report");
         Assert.Equal("", reason);
         Assert.Contains("sendmail does not exist; install a mail transfer agent", output, StringComparison.Ordinal);
@@ -137,31 +137,31 @@ public sealed class CronMailSpec : IDisposable
     [Fact]
     public async Task Reports_the_result_while_sendmail_hangs_and_kills_it_later()
     {
-        Sendmail("echo $$ >mail; exec sleep 600");
+        WriteFakeSendmail("echo $$ >mail; exec sleep 600");
         var running = RunAsync("seq 30000");
         await Runs.Until(() => Mail is { Length: > 0 }, "sendmail runs");
         await Runs.Until(() =>
         {
-            clock.Advance(MailDelivery.Patience / 10);
+            clock.Advance(MailDelivery.ResultWait / 10);
             return running.IsCompleted;
         }, "the attempt ends");
 
         Assert.Equal("", (await running).Reason);
         Assert.EndsWith("sendmail is still running; check the mail log]\n", (await running).Output, StringComparison.Ordinal);
         clock.Advance(MailDelivery.Timeout);
-        await Runs.Until(() => ProcessIdentity.Of(int.Parse(Mail!)) is null, "sendmail is killed");
+        await Runs.Until(() => ProcessIdentity.Find(int.Parse(Mail!)) is null, "sendmail is killed");
     }
 
-    private string Sendmail(string script)
+    private string WriteFakeSendmail(string script)
     {
         var file = node.Write("sendmail", $"#!/bin/sh\ncd {node.Data}\n{script}\n");
-        File.SetUnixFileMode(file, Everyone);
+        File.SetUnixFileMode(file, AllPermissions);
         return file;
     }
 
-    private Run RunOf(string command, params string[] variables) =>
-        Runs.Of(new ShellWork { Command = command, User = user, Environment = RuledNode.Map(variables) }) with { Cron = line, Clock = clock };
+    private Run CreateRun(string command, params string[] variables) =>
+        Runs.Create(new ShellWork { Command = command, User = user, Environment = ConfiguredNode.ParsePairs(variables) }) with { Cron = cronLaunch, Clock = clock };
 
     private Task<(string Reason, string Output)> RunAsync(string command, params string[] variables) =>
-        node.RunAsync(node.Rules(""), RunOf(command, variables));
+        node.RunAsync(node.CreateRules(""), CreateRun(command, variables));
 }

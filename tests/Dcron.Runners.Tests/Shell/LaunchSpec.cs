@@ -11,26 +11,26 @@ public sealed class LaunchSpec
 {
     public LaunchSpec() => Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix accounts");
 
-    private static Account Own => Account.FindNodesOwn()!;
+    private static Account NodeAccount => Account.FindNodeUser()!;
 
     [Fact]
     public void Sets_the_standard_cron_variables_if_the_node_lacks_them()
     {
-        var environment = Of(new ShellWork { Command = "date" }).Environment;
+        var environment = CreateLaunch(new ShellWork { Command = "date" }).Environment;
 
-        Assert.Equal((Own.Home, Own.Name, Own.Name, "/bin/sh"), (environment["HOME"], environment["USER"], environment["LOGNAME"], environment["SHELL"]));
+        Assert.Equal((NodeAccount.Home, NodeAccount.Name, NodeAccount.Name, "/bin/sh"), (environment["HOME"], environment["USER"], environment["LOGNAME"], environment["SHELL"]));
     }
 
     [Fact]
-    public void Keeps_variables_inherited_from_the_node() => Assert.Equal("/srv", Of(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]);
+    public void Keeps_variables_inherited_from_the_node() => Assert.Equal("/srv", CreateLaunch(new ShellWork { Command = "date" }, new Hashtable { ["HOME"] = "/srv" }).Environment["HOME"]);
 
     [Fact]
     public void Starts_in_the_home_directory_if_the_working_directory_is_a_tilde()
     {
-        var home = Directory.Exists(Own.Home) ? Own.Home : "/";
+        var home = Directory.Exists(NodeAccount.Home) ? NodeAccount.Home : "/";
 
-        Assert.Equal(home, Of(new ShellWork { Command = "date", WorkingDirectory = "~" }).WorkingDirectory);
-        Assert.Equal(Environment.CurrentDirectory, Of(new ShellWork { Command = "date" }).WorkingDirectory);
+        Assert.Equal(home, CreateLaunch(new ShellWork { Command = "date", WorkingDirectory = "~" }).WorkingDirectory);
+        Assert.Equal(Environment.CurrentDirectory, CreateLaunch(new ShellWork { Command = "date" }).WorkingDirectory);
     }
 
     [Fact]
@@ -38,9 +38,9 @@ public sealed class LaunchSpec
     {
         var work = new ShellWork { Command = "date", WorkingDirectory = "~/." };
 
-        if (Directory.Exists(Own.Home)) Assert.Equal(Path.GetFullPath(Own.Home).TrimEnd('/'), Of(work).WorkingDirectory.TrimEnd('/'));
-        else Assert.Contains("does not exist", Assert.Throws<CannotStartException>(() => Of(work)).Message, StringComparison.Ordinal);
+        if (Directory.Exists(NodeAccount.Home)) Assert.Equal(Path.GetFullPath(NodeAccount.Home).TrimEnd('/'), CreateLaunch(work).WorkingDirectory.TrimEnd('/'));
+        else Assert.Contains("does not exist", Assert.Throws<CannotStartException>(() => CreateLaunch(work)).Message, StringComparison.Ordinal);
     }
 
-    private static Launch Of(ShellWork work, Hashtable? node = null) => Launch.Of(work, Runs.Of(work), new NodeEnvironment(node ?? []));
+    private static Launch CreateLaunch(ShellWork work, Hashtable? node = null) => Launch.Create(work, Runs.Create(work), new NodeEnvironment(node ?? []));
 }

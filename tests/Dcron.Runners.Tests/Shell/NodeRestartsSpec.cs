@@ -4,16 +4,16 @@ namespace Dcron.Runners.Tests.Shell;
 
 public sealed class NodeRestartsSpec
 {
-    private const int Killed = 137;
+    private const int KilledExitCode = 137;
 
-    private static readonly TimeSpan Briefly = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ShortUptime = TimeSpan.FromSeconds(3);
 
     private readonly NodeRestarts restarts = new();
 
     [Theory]
     [InlineData(0, false, null)]
     [InlineData(0, true, 0)]
-    [InlineData(Killed, false, 2)]
+    [InlineData(KilledExitCode, false, 2)]
     [InlineData(70, false, 2)]
     [InlineData(73, false, 2)]
     [InlineData(76, false, 2)]
@@ -22,14 +22,14 @@ public sealed class NodeRestartsSpec
     [InlineData(78, true, null)]
     [InlineData(130, false, null)]
     public void Restarts_after_a_failure_or_on_request(int exitCode, bool wasRequested, int? pauseSeconds) =>
-        Assert.Equal(pauseSeconds, (int?)restarts.After(exitCode, Briefly, wasRequested)?.TotalSeconds);
+        Assert.Equal(pauseSeconds, (int?)restarts.GetRestartDelay(exitCode, ShortUptime, wasRequested)?.TotalSeconds);
 
     [Fact]
     public void Gives_up_at_the_fifth_failure_in_a_row()
     {
-        for (var failure = 1; failure < 5; failure++) Assert.NotNull(restarts.After(Killed, Briefly, wasRequested: false));
+        for (var failure = 1; failure < 5; failure++) Assert.NotNull(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
 
-        Assert.Null(restarts.After(Killed, Briefly, wasRequested: false));
+        Assert.Null(restarts.GetRestartDelay(KilledExitCode, ShortUptime, wasRequested: false));
     }
 
     [Fact]
@@ -37,8 +37,8 @@ public sealed class NodeRestartsSpec
     {
         for (var round = 0; round < 20; round++)
         {
-            Assert.NotNull(restarts.After(76, NodeRestarts.StableAfter, wasRequested: false));
-            for (var request = 0; request < 10; request++) Assert.NotNull(restarts.After(0, Briefly, wasRequested: true));
+            Assert.NotNull(restarts.GetRestartDelay(76, NodeRestarts.StableAfter, wasRequested: false));
+            for (var request = 0; request < 10; request++) Assert.NotNull(restarts.GetRestartDelay(0, ShortUptime, wasRequested: true));
         }
     }
 }

@@ -15,21 +15,21 @@ internal sealed class PamMachine : IDisposable
     public PamMachine()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Account.NodeIsRoot, "needs root on Linux");
-        Node = new RuledNode();
+        Node = new ConfiguredNode();
         var services = Directory.CreateDirectory(Path.Combine(Node.Data, "pam.d")).FullName;
         Runner = new ShellRunner { PamWrapper = ["/usr/bin/unshare", "--mount", "sh", "-c", Script, services, .. OwnProgram.CommandLine, PamProgram.Verb] };
     }
 
-    public RuledNode Node { get; }
+    public ConfiguredNode Node { get; }
 
     public ShellRunner Runner { get; }
 
     /// <summary>Writes a PAM service file that permits everything the given lines do not deny.</summary>
-    public void Service(string lines = "", string name = "cron") =>
+    public void WriteService(string lines = "", string name = "cron") =>
         Node.Write($"pam.d/{name}", $"auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n{lines}\n");
 
     /// <summary>Returns a PAM line that runs a script when the session opens and closes.</summary>
-    public string Hook(string script) => $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
+    public string WriteSessionHook(string script) => $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
 
     public string Read(string name) => Path.Combine(Node.Data, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
 

@@ -10,7 +10,7 @@ namespace Dcron.Runners.Tests.Shell;
 [UnsupportedOSPlatform("windows")]
 public sealed class PamSessionSpec : IDisposable
 {
-    private static readonly CronLaunch Line = new();
+    private static readonly CronLaunch DefaultCronLaunch = new();
 
     private readonly PamMachine machine = new();
 
@@ -20,9 +20,9 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Applies_limits_priority_umask_and_login_uid()
     {
         var limits = machine.Node.Write("limits", "daemon - nproc 200\ndaemon - nofile 512\ndaemon - priority 19\n");
-        machine.Service($"session required pam_limits.so conf={limits}\nsession required pam_umask.so umask=0077\nsession required pam_loginuid.so");
+        machine.WriteService($"session required pam_limits.so conf={limits}\nsession required pam_umask.so umask=0077\nsession required pam_loginuid.so");
 
-        var output = await OutputAsync(Job("id -un; id -Gn; ulimit -u; ulimit -Hn; nice; umask; pwd; cat /proc/self/loginuid") with { Shell = "/bin/bash" });
+        var output = await RunAndGetOutputAsync(PamWork("id -un; id -Gn; ulimit -u; ulimit -Hn; nice; umask; pwd; cat /proc/self/loginuid") with { Shell = "/bin/bash" });
 
         Assert.Equal("daemon\ndaemon\n200\n512\n19\n0077\n/usr/sbin\n1", output);
     }
@@ -31,64 +31,64 @@ public sealed class PamSessionSpec : IDisposable
     public async Task Runs_under_limits_that_the_runtime_itself_exceeds()
     {
         var limits = machine.Node.Write("limits", "daemon - as 32768\ndaemon - data 4096\ndaemon - nofile 16\ndaemon - fsize 1\ndaemon - stack 256\n");
-        machine.Service($"session required pam_limits.so conf={limits}\n{Variables("LATER=module")}\n{machine.Hook("echo $PAM_TYPE >>log")}");
+        machine.WriteService($"session required pam_limits.so conf={limits}\n{WritePamEnvironment("LATER=module")}\n{machine.WriteSessionHook("echo $PAM_TYPE >>log")}");
 
-        Assert.Equal("32768\n4096\n16\nmodule\n", await OutputAsync(Job("ulimit -Hv; ulimit -Hd; ulimit -Hn; echo $LATER")));
-        await SessionClosedAsync();
+        Assert.Equal("32768\n4096\n16\nmodule\n", await RunAndGetOutputAsync(PamWork("ulimit -Hv; ulimit -Hd; ulimit -Hn; echo $LATER")));
+        await UntilSessionClosedAsync();
     }
 
     [Fact]
     public async Task Keeps_a_session_limit_that_is_lower_than_the_nodes()
     {
-        machine.Service($"session required pam_limits.so conf={machine.Node.Write("limits", "daemon - cpu 1\n")}");
-        var run = Runs.Of(Job("ulimit -t; ulimit -d")) with { Rules = machine.Node.Rules("limits { cpu-time = 1h, memory = 64MiB }") };
+        machine.WriteService($"session required pam_limits.so conf={machine.Node.Write("limits", "daemon - cpu 1\n")}");
+        var run = Runs.Create(PamWork("ulimit -t; ulimit -d")) with { Rules = machine.Node.CreateRules("limits { cpu-time = 1h, memory = 64MiB }") };
 
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, run));
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, run));
         Assert.Equal("60\n65536\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Puts_the_command_and_not_the_wrapper_into_the_cgroup()
     {
-        machine.Service();
+        machine.WriteService();
         machine.Node.Write("cgroup.controllers", "pids");
         machine.Node.Write("cgroup.procs", "");
-        var work = Job("[ $(cat attempt-*/cgroup.procs) = $$ ] && cat") with { User = null, WorkingDirectory = machine.Node.Data, Stdin = "in\n" };
-        var run = Runs.Of(work) with { Rules = machine.Node.Rules("limits { processes = 5, cgroup = \"DATA\" }") };
+        var work = PamWork("[ $(cat attempt-*/cgroup.procs) = $$ ] && cat") with { User = null, WorkingDirectory = machine.Node.Data, Stdin = "in\n" };
+        var run = Runs.Create(work) with { Rules = machine.Node.CreateRules("limits { processes = 5, cgroup = \"DATA\" }") };
 
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, run));
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, run));
         Assert.Equal("in\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task PAM_variables_override_the_nodes_but_not_crons_or_the_jobs()
     {
-        machine.Service(Variables("APP_ENV=production\nOWN=pam\nPATH=/pam"));
-        var work = Job("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with { Environment = RuledNode.Map("OWN=job") };
+        machine.WriteService(WritePamEnvironment("APP_ENV=production\nOWN=pam\nPATH=/pam"));
+        var work = PamWork("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with { Environment = ConfiguredNode.ParsePairs("OWN=job") };
 
-        Assert.StartsWith("production job /pam ", await OutputAsync(work), StringComparison.Ordinal);
-        Assert.Equal("production job /usr/bin:/bin none\n", await OutputAsync(work, Line));
-        Assert.Equal("production job /pam none\n", await OutputAsync(work, Line with { Flavor = CronFlavor.Ubuntu }));
-        Assert.Equal("daemon /usr/bin:/bin:/usr/sbin:/sbin\n", await OutputAsync(Job("echo $USER $PATH"), Line with { Flavor = CronFlavor.Cronie }));
+        Assert.StartsWith("production job /pam ", await RunAndGetOutputAsync(work), StringComparison.Ordinal);
+        Assert.Equal("production job /usr/bin:/bin none\n", await RunAndGetOutputAsync(work, DefaultCronLaunch));
+        Assert.Equal("production job /pam none\n", await RunAndGetOutputAsync(work, DefaultCronLaunch with { Flavor = CronFlavor.Ubuntu }));
+        Assert.Equal("daemon /usr/bin:/bin:/usr/sbin:/sbin\n", await RunAndGetOutputAsync(PamWork("echo $USER $PATH"), DefaultCronLaunch with { Flavor = CronFlavor.Cronie }));
     }
 
     [Fact]
     public async Task Like_cronie_does_not_start_a_line_with_an_inaccessible_home_directory()
     {
-        machine.Service("");
-        var work = Job("true") with { Environment = RuledNode.Map("HOME=/nonexistent") };
+        machine.WriteService("");
+        var work = PamWork("true") with { Environment = ConfiguredNode.ParsePairs("HOME=/nonexistent") };
 
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = Line }));
-        var end = await Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = Line with { Flavor = CronFlavor.Cronie } });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch }));
+        var end = await Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = DefaultCronLaunch with { Flavor = CronFlavor.Cronie } });
         Assert.Contains("/nonexistent", end.Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Names_the_missing_service_if_the_default_one_denies_everybody()
     {
-        machine.Service("account required pam_deny.so", "other");
+        machine.WriteService("account required pam_deny.so", "other");
 
-        Assert.Contains("create /etc/pam.d/dcron-cron", (await Runs.EndOf(machine.Runner, Runs.Of(Job("true")))).Reason, StringComparison.Ordinal);
+        Assert.Contains("create /etc/pam.d/dcron-cron", (await Runs.RunToEndAsync(machine.Runner, Runs.Create(PamWork("true")))).Reason, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -97,11 +97,11 @@ public sealed class PamSessionSpec : IDisposable
     [InlineData("crond", "other")]
     public async Task Does_not_run_as_an_account_that_the_first_PAM_service_denies(string service, string later)
     {
-        machine.Service(name: later);
-        machine.Service($"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}", service);
-        var run = Runs.Of(Job("echo ran")) with { Cron = Line };
+        machine.WriteService(name: later);
+        machine.WriteService($"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}", service);
+        var run = Runs.Create(PamWork("echo ran")) with { Cron = DefaultCronLaunch };
 
-        var end = await Runs.EndOf(machine.Runner, run);
+        var end = await Runs.RunToEndAsync(machine.Runner, run);
 
         Assert.StartsWith($"not started: the account 'daemon' is expired or denied by the PAM service '{service}'", end.Reason, StringComparison.Ordinal);
         Assert.Equal("", run.Output.ToText());
@@ -110,28 +110,28 @@ public sealed class PamSessionSpec : IDisposable
     [Fact]
     public async Task Does_not_run_if_the_PAM_session_cannot_be_opened()
     {
-        machine.Service("session required pam_deny.so");
-        Assert.StartsWith("not started: the PAM service 'cron' could not open a session", (await EndAsync(Job("true"))).Reason, StringComparison.Ordinal);
+        machine.WriteService("session required pam_deny.so");
+        Assert.StartsWith("not started: the PAM service 'cron' could not open a session", (await RunToEndAsync(PamWork("true"))).Reason, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Runs_only_watched_lines_where_PAM_is_missing()
     {
-        Assert.Contains("install PAM or remove 'pam'", (await EndAsync(Job("true"))).Reason, StringComparison.Ordinal);
-        Assert.Equal("daemon\n", await OutputAsync(Job("id -un"), Line));
+        Assert.Contains("install PAM or remove 'pam'", (await RunToEndAsync(PamWork("true"))).Reason, StringComparison.Ordinal);
+        Assert.Equal("daemon\n", await RunAndGetOutputAsync(PamWork("id -un"), DefaultCronLaunch));
     }
 
     [Fact]
     public async Task Passes_the_users_variables_to_no_root_process()
     {
-        machine.Service(machine.Hook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log"));
-        var work = Job("echo $DOTNET_STARTUP_HOOKS $LD_LIBRARY_PATH") with
+        machine.WriteService(machine.WriteSessionHook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log"));
+        var work = PamWork("echo $DOTNET_STARTUP_HOOKS $LD_LIBRARY_PATH") with
         {
-            Environment = RuledNode.Map("DOTNET_STARTUP_HOOKS=/of-the-user.dll", "LD_LIBRARY_PATH=/of-the-user"),
+            Environment = ConfiguredNode.ParsePairs("DOTNET_STARTUP_HOOKS=/of-the-user.dll", "LD_LIBRARY_PATH=/of-the-user"),
         };
 
-        Assert.Equal("/of-the-user.dll /of-the-user\n", await OutputAsync(work, Line));
-        await SessionClosedAsync();
+        Assert.Equal("/of-the-user.dll /of-the-user\n", await RunAndGetOutputAsync(work, DefaultCronLaunch));
+        await UntilSessionClosedAsync();
         Assert.Contains("DCRON_PAM_WRAPPER", machine.Read("seen"), StringComparison.Ordinal);
         Assert.DoesNotContain("of-the-user", machine.Read("seen"), StringComparison.Ordinal);
     }
@@ -139,16 +139,16 @@ public sealed class PamSessionSpec : IDisposable
     [Fact]
     public async Task Enters_the_directory_and_finds_the_shell_as_the_user()
     {
-        machine.Service();
+        machine.WriteService();
         var hidden = Directory.CreateDirectory(Path.Combine(machine.Node.Data, "readable")).FullName;
 
         Assert.Equal(
             RunEnd.Failed($"not started: the user 'daemon' cannot enter the working directory '{hidden}': Permission denied"),
-            await EndAsync(Job("pwd") with { WorkingDirectory = hidden }));
-        Assert.Matches("^/(var/spool/cron)?\n$", await OutputAsync(Job("pwd") with { Environment = RuledNode.Map($"HOME={hidden}") }, Line));
+            await RunToEndAsync(PamWork("pwd") with { WorkingDirectory = hidden }));
+        Assert.Matches("^/(var/spool/cron)?\n$", await RunAndGetOutputAsync(PamWork("pwd") with { Environment = ConfiguredNode.ParsePairs($"HOME={hidden}") }, DefaultCronLaunch));
         Assert.Equal(
             RunEnd.Failed($"not started: '{hidden}/sh' could not be started as 'daemon': Permission denied"),
-            await EndAsync(Job("pwd") with { Environment = RuledNode.Map($"SHELL={hidden}/sh") }, Line));
+            await RunToEndAsync(PamWork("pwd") with { Environment = ConfiguredNode.ParsePairs($"SHELL={hidden}/sh") }, DefaultCronLaunch));
     }
 
     [Theory]
@@ -157,25 +157,25 @@ public sealed class PamSessionSpec : IDisposable
     [InlineData("kill -PIPE $$", "killed by SIGPIPE", null)]
     public async Task Reports_the_exact_exit_code_or_signal(string command, string reason, int? code)
     {
-        machine.Service();
-        Assert.Equal(RunEnd.Failed(reason, code), await EndAsync(Job(command)));
+        machine.WriteService();
+        Assert.Equal(RunEnd.Failed(reason, code), await RunToEndAsync(PamWork(command)));
     }
 
     [Fact]
     public async Task Passes_the_standard_streams_but_not_the_wrapper_channel()
     {
-        machine.Service();
-        Assert.Equal("in\n", await OutputAsync(Job("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with { Stdin = "in\n" }));
+        machine.WriteService();
+        Assert.Equal("in\n", await RunAndGetOutputAsync(PamWork("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with { Stdin = "in\n" }));
     }
 
     [Fact]
     public async Task Supervises_the_command_itself_and_closes_the_session_after_a_kill()
     {
-        machine.Service(machine.Hook("echo $PAM_TYPE >>log"));
+        machine.WriteService(machine.WriteSessionHook("echo $PAM_TYPE >>log"));
         using var stop = new CancellationTokenSource();
         var (pid, usage) = (0, (ResourceUsage?)null);
-        var run = Runs.Of(Job("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with { Began = its => pid = its, Used = used => usage = used };
-        var end = Runs.EndOf(machine.Runner, run, stop.Token);
+        var run = Runs.Create(PamWork("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with { OnProcessStarted = its => pid = its, OnResourceUsage = used => usage = used };
+        var end = Runs.RunToEndAsync(machine.Runner, run, stop.Token);
         await Runs.Until(() => run.Output.Written > 0, "the command runs");
         Assert.Equal(($"{pid}\n", pid), (run.Output.ToText(), LibC.getsid(pid)));
 
@@ -184,15 +184,15 @@ public sealed class PamSessionSpec : IDisposable
         Assert.StartsWith("killed by SIGKILL", (await end).Reason, StringComparison.Ordinal);
         Assert.NotNull(usage);
         await Runs.Until(() => !Session.HasProcesses(pid), "its processes have ended");
-        await SessionClosedAsync();
+        await UntilSessionClosedAsync();
     }
 
     [Fact]
     public async Task Can_be_stopped_while_a_PAM_module_hangs()
     {
-        machine.Service(machine.Hook("echo waiting >log; exec tail --pid=$PPID -f /dev/null"));
+        machine.WriteService(machine.WriteSessionHook("echo waiting >log; exec tail --pid=$PPID -f /dev/null"));
         using var stop = new CancellationTokenSource();
-        var end = Runs.EndOf(machine.Runner, Runs.Of(Job("true")), stop.Token);
+        var end = Runs.RunToEndAsync(machine.Runner, Runs.Create(PamWork("true")), stop.Token);
         await Runs.Until(() => machine.Read("log") != "", "the module runs");
 
         await stop.CancelAsync();
@@ -203,29 +203,29 @@ public sealed class PamSessionSpec : IDisposable
     [Fact]
     public async Task Ends_a_command_whose_wrapper_is_killed()
     {
-        machine.Service();
-        Assert.Equal(RunEnd.Failed("killed by SIGKILL"), await EndAsync(Job("kill -KILL $PPID; sleep 600") with { User = null }));
+        machine.WriteService();
+        Assert.Equal(RunEnd.Failed("killed by SIGKILL"), await RunToEndAsync(PamWork("kill -KILL $PPID; sleep 600") with { User = null }));
     }
 
     [Fact]
     public async Task Reports_why_the_wrapper_did_not_start()
     {
-        var end = await Runs.EndOf(new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] }, Runs.Of(Job("true")));
+        var end = await Runs.RunToEndAsync(new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] }, Runs.Create(PamWork("true")));
         Assert.Matches("^not started: the PAM wrapper failed .* no runtime$", end.Reason);
     }
 
-    private static ShellWork Job(string command) => new() { Command = command, User = "daemon", Pam = true };
+    private static ShellWork PamWork(string command) => new() { Command = command, User = "daemon", Pam = true };
 
-    private string Variables(string lines) => $"session required pam_env.so conffile=/dev/null envfile={machine.Node.Write("environment", lines + "\n")}";
+    private string WritePamEnvironment(string lines) => $"session required pam_env.so conffile=/dev/null envfile={machine.Node.Write("environment", lines + "\n")}";
 
-    private Task SessionClosedAsync() => Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
+    private Task UntilSessionClosedAsync() => Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
 
-    private Task<RunEnd> EndAsync(ShellWork work, CronLaunch? cron = null) => Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = cron });
+    private Task<RunEnd> RunToEndAsync(ShellWork work, CronLaunch? cron = null) => Runs.RunToEndAsync(machine.Runner, Runs.Create(work) with { Cron = cron });
 
-    private async Task<string> OutputAsync(ShellWork work, CronLaunch? cron = null)
+    private async Task<string> RunAndGetOutputAsync(ShellWork work, CronLaunch? cron = null)
     {
-        var run = Runs.Of(work) with { Cron = cron };
-        var end = await Runs.EndOf(machine.Runner, run);
+        var run = Runs.Create(work) with { Cron = cron };
+        var end = await Runs.RunToEndAsync(machine.Runner, run);
         Assert.True(end == RunEnd.Succeeded(0), $"{end.Reason}: {run.Output.ToText()}");
         return run.Output.ToText();
     }

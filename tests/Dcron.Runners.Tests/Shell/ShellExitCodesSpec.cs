@@ -18,16 +18,16 @@ public sealed class ShellExitCodesSpec
     [InlineData("echo 'dcron-run-as: ulimit failed'; exit 1", Outcome.Failed, 1, "exit code 1")]
     public async Task A_listed_exit_code_counts_as_success_and_is_still_reported(string command, Outcome outcome, int? code, string reason)
     {
-        var run = Runs.Of(new ShellWork { Command = command, SuccessExitCodes = [1, 15, 24, 143] });
+        var run = Runs.Create(new ShellWork { Command = command, SuccessExitCodes = [1, 15, 24, 143] });
 
-        Assert.Equal(new RunEnd(outcome, code, reason), await Runs.EndOf(new ShellRunner(), run));
+        Assert.Equal(new RunEnd(outcome, code, reason), await Runs.RunToEndAsync(new ShellRunner(), run));
     }
 
     [Fact]
     public async Task A_listed_exit_code_after_a_stop_is_a_failure()
     {
         using var stop = new CancellationTokenSource();
-        var run = Runs.Of(new ShellWork { Command = "trap 'exit 24' TERM; echo ready; while :; do sleep 0.01; done", SuccessExitCodes = [24] });
+        var run = Runs.Create(new ShellWork { Command = "trap 'exit 24' TERM; echo ready; while :; do sleep 0.01; done", SuccessExitCodes = [24] });
         var ending = new ShellRunner().RunAsync(run, stop.Token).AsTask();
         await Until.TrueAsync("the trap is set", () => run.Output.Written > 0);
 

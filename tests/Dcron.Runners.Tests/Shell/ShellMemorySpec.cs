@@ -8,7 +8,7 @@ namespace Dcron.Runners.Tests.Shell;
 public sealed class ShellMemorySpec
 {
     // Holds 64 MiB until it is killed.
-    private const string Hold = "head -c 64M /dev/zero | tail -c 64M | { sleep 60; cat; }";
+    private const string MemoryHogCommand = "head -c 64M /dev/zero | tail -c 64M | { sleep 60; cat; }";
 
     private static readonly ShellRunner Runner = new();
 
@@ -17,8 +17,8 @@ public sealed class ShellMemorySpec
     [Fact]
     public async Task Kills_a_command_and_its_children_when_their_total_memory_exceeds_the_limit()
     {
-        var run = Runs.Of(new ShellWork { Command = Hold, MemoryLimit = 32 << 20 });
-        var end = await Runs.EndOf(Runner, run);
+        var run = Runs.Create(new ShellWork { Command = MemoryHogCommand, MemoryLimit = 32 << 20 });
+        var end = await Runs.RunToEndAsync(Runner, run);
 
         Assert.Equal(Outcome.Failed, end.Outcome);
         Assert.Matches(@"^killed: it held \d+ MiB of memory, and its limit is 32MiB$", end.Reason);
@@ -27,6 +27,6 @@ public sealed class ShellMemorySpec
     [Fact]
     public async Task Lets_a_command_run_that_keeps_within_its_limit()
     {
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(Runner, Runs.Of(new ShellWork { Command = "sleep 1.5", MemoryLimit = 512 << 20 })));
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(Runner, Runs.Create(new ShellWork { Command = "sleep 1.5", MemoryLimit = 512 << 20 })));
     }
 }

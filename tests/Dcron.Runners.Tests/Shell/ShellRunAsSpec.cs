@@ -16,8 +16,8 @@ public sealed class ShellRunAsSpec
     [Fact]
     public async Task Becomes_the_user_with_its_groups_and_environment()
     {
-        var run = Runs.Of(new ShellWork { Command = "id -un; id -gn; id -Gn; echo $HOME $USER $LOGNAME $SHELL; pwd", User = "daemon" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "id -un; id -gn; id -Gn; echo $HOME $USER $LOGNAME $SHELL; pwd", User = "daemon" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("daemon\ndaemon\ndaemon\n/usr/sbin daemon daemon /bin/sh\n/usr/sbin\n", run.Output.ToText());
     }
 
@@ -30,8 +30,8 @@ public sealed class ShellRunAsSpec
             var (busybox, link) = (Path.Combine(folder.FullName, "busybox"), Path.Combine(folder.FullName, "setpriv"));
             File.WriteAllText(busybox, "");
             File.CreateSymbolicLink(link, busybox);
-            Assert.True(RunAs.IsOfBusyBox(link));
-            Assert.False(RunAs.IsOfBusyBox(busybox));
+            Assert.True(RunAs.IsBusyBoxLink(link));
+            Assert.False(RunAs.IsBusyBoxLink(busybox));
         }
         finally
         {
@@ -42,24 +42,24 @@ public sealed class ShellRunAsSpec
     [Fact]
     public async Task Lets_the_user_open_its_streams_by_name()
     {
-        var run = Runs.Of(new ShellWork { Command = "cat /dev/stdin > /dev/stdout; echo err > /dev/stderr", Stdin = "in\n", User = "daemon" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "cat /dev/stdin > /dev/stdout; echo err > /dev/stderr", Stdin = "in\n", User = "daemon" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("in\nerr\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Starts_in_the_root_directory_if_the_home_directory_does_not_exist()
     {
-        var run = Runs.Of(new ShellWork { Command = "id -un; pwd", User = "nobody" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "id -un; pwd", User = "nobody" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("nobody\n/\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Sets_the_environment_also_for_the_nodes_own_user()
     {
-        var run = Runs.Of(new ShellWork { Command = "id -un; echo $HOME $LOGNAME; pwd", User = "root" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "id -un; echo $HOME $LOGNAME; pwd", User = "root" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("root\n/root root\n/root\n", run.Output.ToText());
     }
 
@@ -68,11 +68,11 @@ public sealed class ShellRunAsSpec
     [InlineData(126)]
     [InlineData(127)]
     public async Task Keeps_the_jobs_exit_code(int code) =>
-        Assert.Equal(RunEnd.Failed($"exit code {code}", code), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = $"exit {code}", User = "nobody" })));
+        Assert.Equal(RunEnd.Failed($"exit code {code}", code), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {code}", User = "nobody" })));
 
     [Fact]
     public async Task Keeps_the_jobs_signal() =>
-        Assert.Equal(RunEnd.Failed("killed by SIGABRT"), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "kill -ABRT $$", User = "nobody" })));
+        Assert.Equal(RunEnd.Failed("killed by SIGABRT"), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = "kill -ABRT $$", User = "nobody" })));
 
     [Fact]
     public async Task Reports_that_the_user_may_not_execute_the_program()
@@ -82,7 +82,7 @@ public sealed class ShellRunAsSpec
         {
             File.WriteAllText(file, "#!/bin/sh\n");
             File.SetUnixFileMode(file, UnixFileMode.UserRead | UnixFileMode.UserExecute);
-            var end = await Runs.EndOf(runner, Runs.Of(new ShellWork { Arguments = [file], User = "nobody" }));
+            var end = await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Arguments = [file], User = "nobody" }));
             Assert.Equal((Outcome.Failed, null), (end.Outcome, end.ExitCode));
             Assert.StartsWith("not started as 'nobody': ", end.Reason, StringComparison.Ordinal);
             Assert.Contains(file, end.Reason, StringComparison.Ordinal);
@@ -96,16 +96,16 @@ public sealed class ShellRunAsSpec
     [Fact]
     public async Task Passes_arguments_verbatim()
     {
-        var run = Runs.Of(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "-c", "é"], User = "nobody" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "-c", "é"], User = "nobody" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("a b|$HOME|-c|é|", run.Output.ToText());
     }
 
     [Fact]
     public async Task Drops_all_root_capabilities()
     {
-        var run = Runs.Of(new ShellWork { Command = "grep -E 'Cap(Inh|Prm|Eff|Amb)' /proc/self/status", User = "nobody" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "grep -E 'Cap(Inh|Prm|Eff|Amb)' /proc/self/status", User = "nobody" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.All(run.Output.ToText().Trim().Split('\n'), line => Assert.EndsWith("\t0000000000000000", line, StringComparison.Ordinal));
     }
 
@@ -113,8 +113,8 @@ public sealed class ShellRunAsSpec
     public async Task Stops_another_users_command_with_SIGTERM()
     {
         using var stop = new CancellationTokenSource();
-        var run = Runs.Of(new ShellWork { Command = "echo ready; sleep 600", User = "nobody" });
-        var ending = Runs.EndOf(runner, run, stop.Token);
+        var run = Runs.Create(new ShellWork { Command = "echo ready; sleep 600", User = "nobody" });
+        var ending = Runs.RunToEndAsync(runner, run, stop.Token);
         await Runs.Until(() => run.Output.Written > 0, "the job is ready");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);

@@ -18,16 +18,16 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Gives_a_command_the_arguments_of_a_run_as_its_positional_parameters()
     {
-        var run = Runs.Of(new ShellWork { Command = "echo $# $1-$2", Arguments = ["a b", ""] });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(new ShellRunner(), run));
+        var run = Runs.Create(new ShellWork { Command = "echo $# $1-$2", Arguments = ["a b", ""] });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(new ShellRunner(), run));
         Assert.Equal("2 a b-\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Captures_standard_output_and_error_in_order()
     {
-        var run = Runs.Of(new ShellWork { Command = "echo one; echo two >&2; echo three" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "echo one; echo two >&2; echo three" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("one\ntwo\nthree\n", run.Output.ToText());
     }
 
@@ -37,24 +37,24 @@ public sealed class ShellRunnerSpec
     [InlineData("gbk", @"\326\320", "\u4e2d")]
     public async Task Decodes_output_in_the_configured_encoding(string encoding, string written, string text)
     {
-        var run = Runs.Of(new ShellWork { Command = $"printf '{written}'", OutputEncoding = encoding });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = $"printf '{written}'", OutputEncoding = encoding });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal(text, run.Output.ToText());
     }
 
     [Fact]
     public async Task Passes_arguments_verbatim()
     {
-        var run = Runs.Of(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "", "\"'", "é"] });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Arguments = ["printf", "%s|", "a b", "$HOME", "", "\"'", "é"] });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("a b|$HOME||\"'|é|", run.Output.ToText());
     }
 
     [Fact]
     public async Task Uses_the_shell_that_the_job_names()
     {
-        var run = Runs.Of(new ShellWork { Command = "echo $0 $((1+2))", Shell = "sh" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "echo $0 $((1+2))", Shell = "sh" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.EndsWith("/sh 3\n", run.Output.ToText(), StringComparison.Ordinal);
     }
 
@@ -66,7 +66,7 @@ public sealed class ShellRunnerSpec
     [InlineData("kill -KILL $$", null, "killed by SIGKILL")]
     [InlineData("kill -PIPE $$; exit 4", null, "killed by SIGPIPE")]
     public async Task Fails_with_the_exit_code_or_the_signal(string command, int? code, string reason) =>
-        Assert.Equal(RunEnd.Failed(reason, code), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = command })));
+        Assert.Equal(RunEnd.Failed(reason, code), await Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = command })));
 
     [Fact]
     public async Task Describes_the_attempt_in_DCRON_variables()
@@ -74,8 +74,8 @@ public sealed class ShellRunnerSpec
         // Filters out the variables inherited from the test process, such as DCRON_GOLDEN.
         var inherited = Environment.GetEnvironmentVariables().Keys.Cast<string>().Where(name => name.StartsWith("DCRON_", StringComparison.Ordinal));
         var filters = string.Concat(inherited.Select(name => $" | grep -v ^{name}="));
-        var run = Runs.Of(new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" }, trigger: Trigger.CatchUp);
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = $"env | grep ^DCRON_{filters} | sort" }, trigger: Trigger.CatchUp);
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal(
             """
             DCRON_ATTEMPT=2
@@ -99,24 +99,24 @@ public sealed class ShellRunnerSpec
             Command = "echo $RUNNER_SPEC_INHERITED; echo $GREETING; echo $DCRON_JOB; env | grep -c DCRON__",
             Environment = ImmutableSortedDictionary<string, string>.Empty.Add("GREETING", "a=b 'c' é").Add("DCRON_JOB", "forged"),
         };
-        var run = Runs.Of(work);
-        await Runs.EndOf(new ShellRunner(), run);
+        var run = Runs.Create(work);
+        await Runs.RunToEndAsync(new ShellRunner(), run);
         Assert.Equal("from node\na=b 'c' é\nbackup\n0\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Feeds_standard_input_and_closes_it()
     {
-        var run = Runs.Of(new ShellWork { Command = "cat; echo end", Stdin = "line\nünë\n" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "cat; echo end", Stdin = "line\nünë\n" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("line\nünë\nend\n", run.Output.ToText());
     }
 
     [Fact]
     public async Task Standard_input_is_empty_by_default()
     {
-        var run = Runs.Of(new ShellWork { Command = "cat; echo end" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "cat; echo end" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("end\n", run.Output.ToText());
     }
 
@@ -126,8 +126,8 @@ public sealed class ShellRunnerSpec
     [InlineData("sleep 20 & echo done")]
     public async Task Tolerates_a_job_that_leaves_its_input_unread(string command)
     {
-        var run = Runs.Of(new ShellWork { Command = command, Stdin = new string('x', 5_000_000) });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = command, Stdin = new string('x', 5_000_000) });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("done\n", run.Output.ToText());
     }
 
@@ -139,8 +139,8 @@ public sealed class ShellRunnerSpec
         {
             File.WriteAllText(Path.Combine(folder.FullName, "hi"), "#!/bin/sh\npwd -P\n");
             File.SetUnixFileMode(Path.Combine(folder.FullName, "hi"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
-            var run = Runs.Of(new ShellWork { Arguments = ["./hi"], WorkingDirectory = folder.FullName });
-            Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+            var run = Runs.Create(new ShellWork { Arguments = ["./hi"], WorkingDirectory = folder.FullName });
+            Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
             Assert.EndsWith(folder.Name + "\n", run.Output.ToText(), StringComparison.Ordinal);
         }
         finally
@@ -152,10 +152,10 @@ public sealed class ShellRunnerSpec
     [Fact]
     public async Task Keeps_up_with_a_flood_of_output_in_bounded_memory()
     {
-        var run = Runs.Of(new ShellWork { Command = "echo first; head -c 300000000 /dev/zero | tr '\\0' x; echo; echo last" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "echo first; head -c 300000000 /dev/zero | tr '\\0' x; echo; echo last" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal(300_000_012, run.Output.Written);
-        Assert.Equal(300_000_012 - OutputBuffer.DefaultCapacity, run.Output.Cut);
+        Assert.Equal(300_000_012 - OutputBuffer.DefaultCapacity, run.Output.OmittedBytes);
         var text = run.Output.ToText();
         Assert.StartsWith("first\nxxx", text, StringComparison.Ordinal);
         Assert.EndsWith("xxx\nlast\n", text, StringComparison.Ordinal);
@@ -165,7 +165,7 @@ public sealed class ShellRunnerSpec
     public async Task Starts_many_at_once_and_loses_no_exit_code()
     {
         var ends = await Task.WhenAll(Enumerable.Range(0, 300).Select(i =>
-            Runs.EndOf(runner, Runs.Of(new ShellWork { Command = $"exit {i % 200}" }))));
+            Runs.RunToEndAsync(runner, Runs.Create(new ShellWork { Command = $"exit {i % 200}" }))));
         Assert.Equal(Enumerable.Range(0, 300).Select(i => (int?)(i % 200)), ends.Select(e => e.ExitCode));
     }
 
@@ -173,9 +173,9 @@ public sealed class ShellRunnerSpec
     public async Task Starts_the_job_with_no_signal_blocked_or_ignored()
     {
         // .NET ignores SIGPIPE. A job that inherited this would write to closed pipes forever.
-        var run = Runs.Of(new ShellWork { Command = "grep -E 'Sig(Ign|Blk)' /proc/self/status" });
+        var run = Runs.Create(new ShellWork { Command = "grep -E 'Sig(Ign|Blk)' /proc/self/status" });
         Assert.SkipUnless(OperatingSystem.IsLinux(), "reads /proc");
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
         Assert.Equal("SigBlk:\t0000000000000000\nSigIgn:\t0000000000000000\n", run.Output.ToText());
     }
 }

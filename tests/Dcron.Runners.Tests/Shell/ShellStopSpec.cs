@@ -20,7 +20,7 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task Ends_a_process_with_SIGTERM()
     {
-        var (run, ending) = await Started("echo ready; exec sleep 600");
+        var (run, ending) = await StartAndWaitUntilReadyAsync("echo ready; exec sleep 600");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
         Assert.Equal("ready\n", run.Output.ToText());
@@ -29,7 +29,7 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task Lets_a_process_clean_up_within_the_grace_period()
     {
-        var (run, ending) = await Started("trap 'echo tidy; exit 7' TERM; echo ready; while :; do sleep 0.01; done");
+        var (run, ending) = await StartAndWaitUntilReadyAsync("trap 'echo tidy; exit 7' TERM; echo ready; while :; do sleep 0.01; done");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("exit code 7 when it was stopped", 7), await ending);
         Assert.EndsWith("tidy\n", run.Output.ToText(), StringComparison.Ordinal);
@@ -38,7 +38,7 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task A_stopped_process_that_exits_with_0_still_fails()
     {
-        var (_, ending) = await Started("trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done");
+        var (_, ending) = await StartAndWaitUntilReadyAsync("trap 'exit 0' TERM; echo ready; while :; do sleep 0.01; done");
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("ended when it was stopped", 0), await ending);
     }
@@ -47,19 +47,19 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Kills_a_process_tree_that_ignores_SIGTERM_after_the_grace_period()
     {
         var clock = new FakeTimeProvider();
-        var (run, ending) = await Started(
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
             "trap '' TERM; (sleep 600 & echo $!; (sleep 600 & echo $!; wait); wait) & echo $!; echo ready; wait; wait; sleep 600", pids: 3, clock);
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGKILL 10 s after it was told to stop"), await ending);
-        await AllGone(run, 3);
+        await UntilAllExitedAsync(run, 3);
     }
 
     [Fact]
     public async Task Waits_the_full_grace_period_for_a_process_that_ignores_SIGTERM()
     {
         var clock = new FakeTimeProvider();
-        var (run, ending) = await Started("trap 'echo deaf' TERM; echo ready; while :; do sleep 0.01; done", clock: clock);
+        var (run, ending) = await StartAndWaitUntilReadyAsync("trap 'echo deaf' TERM; echo ready; while :; do sleep 0.01; done", clock: clock);
         await stop.CancelAsync();
         await Runs.Until(() => run.Output.ToText().Contains("deaf", StringComparison.Ordinal), "the signal arrives");
         clock.Advance(TimeSpan.FromSeconds(9));
@@ -71,7 +71,7 @@ public sealed class ShellStopSpec : IDisposable
     public async Task A_forced_kill_cuts_the_grace_period_short()
     {
         using var kill = new CancellationTokenSource();
-        var (_, ending) = await Started("trap '' TERM; echo ready; while :; do sleep 0.01; done", clock: new FakeTimeProvider(), kill: kill.Token);
+        var (_, ending) = await StartAndWaitUntilReadyAsync("trap '' TERM; echo ready; while :; do sleep 0.01; done", clock: new FakeTimeProvider(), kill: kill.Token);
         await stop.CancelAsync();
         Assert.False(ending.IsCompleted);
         await kill.CancelAsync();
@@ -82,11 +82,11 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Kills_the_rest_of_the_group_after_the_grace_period_if_the_main_process_exits()
     {
         var clock = new FakeTimeProvider();
-        var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2, clock);
+        var (run, ending) = await StartAndWaitUntilReadyAsync("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2, clock);
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
-        await AllGone(run, 2);
+        await UntilAllExitedAsync(run, 2);
     }
 
     // The clock never advances, so the attempt can end only because the script has exited.
@@ -94,7 +94,7 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Lets_a_script_clean_up_after_its_shell_has_died_and_keeps_that_output()
     {
         const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
-        var (run, ending) = await Started($"({script}); echo unreached", clock: new FakeTimeProvider());
+        var (run, ending) = await StartAndWaitUntilReadyAsync($"({script}); echo unreached", clock: new FakeTimeProvider());
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
         Assert.EndsWith("clean\n", run.Output.ToText(), StringComparison.Ordinal);
@@ -104,32 +104,32 @@ public sealed class ShellStopSpec : IDisposable
     public async Task A_forced_kill_ends_the_remaining_processes_within_the_grace_period()
     {
         using var kill = new CancellationTokenSource();
-        var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait", pids: 2, kill: kill.Token);
+        var (run, ending) = await StartAndWaitUntilReadyAsync("(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait", pids: 2, kill: kill.Token);
         await stop.CancelAsync();
-        await Runs.Until(() => Pids(run).Count(IsAlive) < 2, "the shell has died");
+        await Runs.Until(() => ParsePids(run).Count(IsAlive) < 2, "the shell has died");
         await kill.CancelAsync();
         Assert.Equal(Outcome.Failed, (await ending).Outcome);
-        await AllGone(run, 2);
+        await UntilAllExitedAsync(run, 2);
     }
 
     [Fact]
     public async Task Kills_descendants_that_ignore_SIGTERM_in_their_own_process_groups()
     {
-        Assert.SkipUnless(Session.IsKnown, "only Linux tells the processes of a session");
+        Assert.SkipUnless(Session.CanListProcesses, "only Linux tells the processes of a session");
         var clock = new FakeTimeProvider();
         // With job control, each background command gets its own process group. Children inherit the ignored SIGTERM.
-        var (run, ending) = await Started(
+        var (run, ending) = await StartAndWaitUntilReadyAsync(
             "set -m; trap '' TERM; (sleep 600 & echo $!; (trap '' TERM; sleep 600 & echo $!; wait) & echo $!; wait) & echo $!; echo ready; wait; sleep 600", pids: 4, clock);
         await stop.CancelAsync();
         await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
         Assert.Equal(RunEnd.Failed("killed by SIGKILL 10 s after it was told to stop"), await ending);
-        await AllGone(run, 4);
+        await UntilAllExitedAsync(run, 4);
     }
 
     [Fact]
     public async Task Ends_a_process_that_was_suspended()
     {
-        var (_, ending) = await Started("echo ready; kill -STOP $$; sleep 600");
+        var (_, ending) = await StartAndWaitUntilReadyAsync("echo ready; kill -STOP $$; sleep 600");
         await stop.CancelAsync();
         Assert.Equal(Outcome.Failed, (await ending).Outcome);
     }
@@ -138,17 +138,17 @@ public sealed class ShellStopSpec : IDisposable
     public async Task Does_not_start_an_attempt_that_is_already_stopped()
     {
         await stop.CancelAsync();
-        var run = Runs.Of(new ShellWork { Command = "echo ran" });
-        Assert.Equal(RunEnd.Failed("stopped before it was started"), await Runs.EndOf(runner, run, stop.Token));
+        var run = Runs.Create(new ShellWork { Command = "echo ran" });
+        Assert.Equal(RunEnd.Failed("stopped before it was started"), await Runs.RunToEndAsync(runner, run, stop.Token));
         Assert.Equal(0, run.Output.Written);
     }
 
     [Fact]
     public async Task Ends_with_the_main_process_and_leaves_background_processes_running()
     {
-        var run = Runs.Of(new ShellWork { Command = "sleep 600 & echo $!; echo ready" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
-        var background = Assert.Single(Pids(run));
+        var run = Runs.Create(new ShellWork { Command = "sleep 600 & echo $!; echo ready" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
+        var background = Assert.Single(ParsePids(run));
         Assert.True(IsAlive(background));
         LibC.kill(background, LibC.SigKill);
     }
@@ -156,8 +156,8 @@ public sealed class ShellStopSpec : IDisposable
     [Fact]
     public async Task Ends_although_a_background_process_never_stops_writing()
     {
-        var run = Runs.Of(new ShellWork { Command = "echo $$; exec 2>&1; yes & exit 0" });
-        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, run));
+        var run = Runs.Create(new ShellWork { Command = "echo $$; exec 2>&1; yes & exit 0" });
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.RunToEndAsync(runner, run));
 
         var session = int.Parse(run.Output.ToText().Split('\n')[0]);
         Assert.Equal(0, LibC.kill(-session, LibC.SigKill));
@@ -172,8 +172,8 @@ public sealed class ShellStopSpec : IDisposable
         {
             var clock = new FakeTimeProvider();
             var work = new ShellWork { Command = "(while [ ! -e go ]; do sleep 0.02; done; head -c 400000 /dev/zero && echo 1 && echo 2 && touch done) & echo ready", WorkingDirectory = folder.FullName };
-            var run = Runs.Of(work) with { Clock = clock };
-            var ending = Runs.EndOf(runner, run);
+            var run = Runs.Create(work) with { Clock = clock };
+            var ending = Runs.RunToEndAsync(runner, run);
             await Runs.Until(() => ending.IsCompleted || !Advance(clock, Supervisor.OutputGrace), "the job has ended");
             Assert.Equal(RunEnd.Succeeded(0), await ending);
             GC.Collect();
@@ -190,12 +190,12 @@ public sealed class ShellStopSpec : IDisposable
         }
     }
 
-    private async Task<(Run Run, Task<RunEnd> Ending)> Started(string command, int pids = 0, FakeTimeProvider? clock = null, CancellationToken kill = default)
+    private async Task<(Run Run, Task<RunEnd> Ending)> StartAndWaitUntilReadyAsync(string command, int pids = 0, FakeTimeProvider? clock = null, CancellationToken kill = default)
     {
-        var run = Runs.Of(new ShellWork { Command = command }) with { Kill = kill };
+        var run = Runs.Create(new ShellWork { Command = command }) with { Kill = kill };
         if (clock is not null) run = run with { Clock = clock };
-        var ending = Runs.EndOf(runner, run, stop.Token);
-        await Runs.Until(() => run.Output.ToText().Contains("ready", StringComparison.Ordinal) && Pids(run).Length == pids, "the job is ready");
+        var ending = Runs.RunToEndAsync(runner, run, stop.Token);
+        await Runs.Until(() => run.Output.ToText().Contains("ready", StringComparison.Ordinal) && ParsePids(run).Length == pids, "the job is ready");
         return (run, ending);
     }
 
@@ -205,14 +205,14 @@ public sealed class ShellStopSpec : IDisposable
         return true;
     }
 
-    private static async Task AllGone(Run run, int count)
+    private static async Task UntilAllExitedAsync(Run run, int count)
     {
-        var pids = Pids(run);
+        var pids = ParsePids(run);
         Assert.Equal(count, pids.Length);
         await Runs.Until(() => !pids.Any(IsAlive), $"processes {string.Join(", ", pids)} are gone");
     }
 
-    private static int[] Pids(Run run) =>
+    private static int[] ParsePids(Run run) =>
         [.. run.Output.ToText().Split('\n').Where(line => int.TryParse(line, CultureInfo.InvariantCulture, out _)).Select(int.Parse)];
 
     // A zombie keeps its PID until init reaps it, but counts as dead.

@@ -16,21 +16,21 @@ public sealed class ShellUsageSpec
         // Spins until Linux has counted ten ticks of user time for the process.
         const string busy = "while read -r stat </proc/$$/stat; set -- $stat; [ ${14} -lt 10 ]; do :; done";
 
-        Assert.InRange((await UsageOf($"sh -c '{busy}'; exit 3")).Cpu.TotalMilliseconds, 100, 5000);
+        Assert.InRange((await MeasureUsageAsync($"sh -c '{busy}'; exit 3")).Cpu.TotalMilliseconds, 100, 5000);
     }
 
     [Fact]
     public async Task Measures_the_peak_memory_of_all_processes()
     {
         // tail buffers all its input before it writes the first byte, and holds it while the reader sleeps.
-        var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
+        var usage = await MeasureUsageAsync("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
 
         Assert.InRange(usage.PeakMemory ?? 0, 23L << 20, 48L << 20);
         Assert.InRange(usage.Cpu.TotalSeconds, 0, 2);
     }
 
     [Fact]
-    public async Task Does_not_attribute_the_nodes_memory_to_a_short_command() => Assert.InRange((await UsageOf("true")).PeakMemory ?? 0, 0, 8 << 20);
+    public async Task Does_not_attribute_the_nodes_memory_to_a_short_command() => Assert.InRange((await MeasureUsageAsync("true")).PeakMemory ?? 0, 0, 8 << 20);
 
     [Theory]
     [InlineData(0, null)]
@@ -42,10 +42,10 @@ public sealed class ShellUsageSpec
         Assert.Equal(result, result.ToProto().ToCore());
     }
 
-    private static async Task<ResourceUsage> UsageOf(string command)
+    private static async Task<ResourceUsage> MeasureUsageAsync(string command)
     {
-        var told = new List<ResourceUsage>();
-        await Runs.EndOf(new ShellRunner(), Runs.Of(new ShellWork { Command = command }) with { Used = told.Add });
-        return Assert.Single(told);
+        var reported = new List<ResourceUsage>();
+        await Runs.RunToEndAsync(new ShellRunner(), Runs.Create(new ShellWork { Command = command }) with { OnResourceUsage = reported.Add });
+        return Assert.Single(reported);
     }
 }

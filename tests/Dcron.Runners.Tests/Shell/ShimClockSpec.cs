@@ -18,7 +18,7 @@ public sealed class ShimClockSpec : IDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-shim").FullName;
     private readonly ManualClock clock = new();
-    private readonly Run run = Runs.Of(new ShellWork { Command = "" });
+    private readonly Run run = Runs.Create(new ShellWork { Command = "" });
 
     private string Sockets => Path.Combine(folder, "shims");
 
@@ -50,9 +50,9 @@ public sealed class ShimClockSpec : IDisposable
         clock.Advance(TimeSpan.FromSeconds(11));
         await node.Detach();
 
-        var successor = await AttachAsync(Assert.Single(ShimSocket.In(Sockets)).Connect()!);
+        var successor = await AttachAsync(Assert.Single(ShimSocket.FindAll(Sockets)).Connect()!);
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "", TestContext.Current.CancellationToken);
-        var end = await Assert.Single(successor.Held).WaitAsync(run, CancellationToken.None).WaitAsync(Patience, TimeProvider.System);
+        var end = await Assert.Single(successor.InheritedCommands).WaitAsync(run, CancellationToken.None).WaitAsync(Patience, TimeProvider.System);
         Assert.Equal(Outcome.Succeeded, end.Outcome);
         server.Terminate();
         await successor.Detach();
@@ -69,12 +69,12 @@ public sealed class ShimClockSpec : IDisposable
         await node.Detach();
 
         await serving;
-        Assert.Empty(ShimSocket.In(Sockets));
+        Assert.Empty(ShimSocket.FindAll(Sockets));
     }
 
     private static async Task<ShimConnection> AttachAsync(Socket socket)
     {
-        var connection = new ShimConnection(ShimChannel.Over(socket), killShim: () => { }, Runs.Node, TimeProvider.System) { Pid = 0 };
+        var connection = new ShimConnection(ShimChannel.FromSocket(socket), killShim: () => { }, Runs.Node, TimeProvider.System) { Pid = 0 };
         Assert.NotNull(await connection.OpenAsync(Patience));
         return connection;
     }
@@ -85,7 +85,7 @@ public sealed class ShimClockSpec : IDisposable
         var address = new ShimSocket(Path.Combine(folder, "owner"), default);
         using var listener = address.Listen();
         var (nodeSide, server) = (address.Connect()!, new ShimServer(clock, new BootClock()));
-        var owner = ShimChannel.Over(await listener.AcceptAsync());
+        var owner = ShimChannel.FromSocket(await listener.AcceptAsync());
         var serving = Task.Factory.StartNew(
             () => server.Run(new Init { Node = Runs.Node, SocketFolder = Sockets }, owner),
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);

@@ -29,7 +29,7 @@ public sealed class ShimServerSpec
         start.Held = new Held { Key = 7 };
 
         node.Send(new Frame { Start = start });
-        var ended = await Task.Factory.StartNew(() => FirstResult(node), TaskCreationOptions.LongRunning)
+        var ended = await Task.Factory.StartNew(() => ReceiveFirstResult(node), TaskCreationOptions.LongRunning)
             .WaitAsync(TimeSpan.FromMinutes(2), TimeProvider.System);
 
         Assert.Equal((7UL, Outcome.Lost), (ended.Key, (Outcome)ended.Outcome));
@@ -44,13 +44,13 @@ public sealed class ShimServerSpec
         var known = new Ended { Key = 7, Outcome = (int)Outcome.Succeeded, ExitCode = 0 };
         var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System) { Result = known };
 
-        var ended = command.GiveUp(new IOException("no memory"));
+        var ended = command.CreateFallbackResult(new IOException("no memory"));
 
         Assert.Equal((Outcome.Succeeded, true, 0), ((Outcome)ended.Outcome, ended.HasExitCode, ended.ExitCode));
         Assert.Contains("no memory", ended.Reason, StringComparison.Ordinal);
     }
 
-    private static Ended FirstResult(ShimChannel node)
+    private static Ended ReceiveFirstResult(ShimChannel node)
     {
         while (true)
         {

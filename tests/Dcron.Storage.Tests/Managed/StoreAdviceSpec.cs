@@ -15,15 +15,15 @@ public sealed class StoreAdviceSpec
     [InlineData("3.5.26", "3.5.16", false)]
     [InlineData("3.6.4", "unknown", false)]
     public void Warns_about_an_upgrade_that_skips_the_required_patch_release(string program, string oldest, bool warns) =>
-        Assert.Equal(warns, new EtcdProgram("etcd", EtcdProgram.VersionOf(program)!).UpgradeWarning(EtcdProgram.VersionOf(oldest)) is not null);
+        Assert.Equal(warns, new EtcdProgram("etcd", EtcdProgram.ParseVersion(program)!).UpgradeWarning(EtcdProgram.ParseVersion(oldest)) is not null);
 
     [Theory]
     [InlineData("no reason given", "The disk is full.", "The disk is full. etcd")]
     [InlineData("write wal: no space left on device", null, "Free up space")]
     [InlineData("walpb: crc mismatch", null, "delete")]
-    public void Deleting_data_is_advised_only_when_the_disk_has_room(string lastWords, string? diskTrouble, string expected)
+    public void Deleting_data_is_advised_only_when_the_disk_has_room(string crashMessage, string? diskProblem, string expected)
     {
-        var advice = StoreReport.CrashAdvice($"etcd crashes ({lastWords}).", diskTrouble, new StoreFolder("data"));
+        var advice = StoreReport.CrashAdvice($"etcd crashes ({crashMessage}).", diskProblem, new StoreFolder("data"));
 
         Assert.Contains(expected, advice, StringComparison.Ordinal);
         Assert.Equal(expected == "delete", advice.Contains("delete", StringComparison.Ordinal));
@@ -33,9 +33,9 @@ public sealed class StoreAdviceSpec
     public async Task The_client_certificate_is_loaded_once_per_renewal()
     {
         await using var node = new StoreNode("a");
-        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
         StoreCertificates.Renew(node.Folder, node.Settings.Host, node.GetUtcNow());
-        var select = StoreCertificates.OfClient(node.Folder).LocalCertificateSelectionCallback!;
+        var select = StoreCertificates.CreateClientOptions(node.Folder).LocalCertificateSelectionCallback!;
         var first = select(this, "", [], null, []);
 
         Assert.Same(first, select(this, "", [], null, []));

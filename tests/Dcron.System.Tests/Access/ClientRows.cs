@@ -10,13 +10,13 @@ using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using static Dcron.SystemTests.Access.Who;
+using static Dcron.SystemTests.Access.AllowedCallers;
 
 namespace Dcron.SystemTests.Access;
 
 /// <param name="Call">Calls the client for a run of a job. Returns whether the call read or changed that job, or null if it concerns no job.</param>
 /// <param name="Text">The call's source text, used to check that every method is covered.</param>
-internal sealed record ClientRow(Who Who, Func<IDcronClient, ExecutionId, Task<bool?>> Call, string Text);
+internal sealed record ClientRow(AllowedCallers Who, Func<IDcronClient, ExecutionId, Task<bool?>> Call, string Text);
 
 /// <summary>Every client method and its allowed callers. The client is a UI page's only access to the cluster.</summary>
 internal static class ClientRows
@@ -30,17 +30,17 @@ internal static class ClientRows
         Row(Viewers, (c, run) => c.FindJobAsync(run.Job, None), (job, _) => job is not null),
         Row(Viewers, (c, run) => c.ListEarlierAsync(run.Job, None), (earlier, _) => earlier is not null),
         Row(Viewers, (c, _) => c.ListJobsAsync(null, 1000, None), (page, run) => page.Items.Any(job => job.Definition.Name == run.Job)),
-        Row(Viewers, (c, run) => c.FindDeletedAsync(Deleted(run.Job), None), (job, _) => job is not null),
-        Row(Viewers, (c, _) => c.ListDeletedAsync(null, 1000, None), (page, run) => page.Items.Any(job => job.Name == Deleted(run.Job))),
+        Row(Viewers, (c, run) => c.FindDeletedAsync(GetDeletedJobId(run.Job), None), (job, _) => job is not null),
+        Row(Viewers, (c, _) => c.ListDeletedAsync(null, 1000, None), (page, run) => page.Items.Any(job => job.Name == GetDeletedJobId(run.Job))),
         Row(Viewers, (c, run) => c.ListExecutionsAsync(run.Job, null, 10, None), (page, _) => !page.Items.IsEmpty),
         Row(Viewers, (c, _) => c.FindExecutionsAsync(ExecutionQuery.All, null, 1000, None), (page, run) => page.Items.Any(one => one.Id == run)),
         Row(Viewers, (c, run) => c.FindExecutionAsync(run, None), (found, _) => found is not null),
         Row(Viewers, (c, run) => c.ChartAsync(run.Due, run.Due + Hour, Hour, run.Job, None), (chart, _) => chart.Steps[0].Total > 0),
         Row(Viewers, (c, run) => AnyAsync(c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
         Row(Viewers, (c, run) => AnyAsync(c.FollowOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
-        Row(Viewers, (c, run) => c.AccountAsync(run.Job, run.Due - Hour, run.Due, None), (entries, _) => entries is not null),
+        Row(Viewers, (c, run) => c.ListDueTimeOutcomesAsync(run.Job, run.Due - Hour, run.Due, None), (entries, _) => entries is not null),
         Row(Viewers, (c, run) => c.SummarizeAsync(run.Due - Hour, run.Due, None), (jobs, run) => jobs!.Value.Any(one => one.Job == run.Job)),
-        Row(Viewers, (c, run) => c.WhyAsync(run.Job, new WhyQuestion(null, null, null), None), (why, _) => why is not null),
+        Row(Viewers, (c, run) => c.ExplainRunsAsync(run.Job, new WhyQuestion(null, null, null), None), (why, _) => why is not null),
         Row(Viewers, (c, run) => c.PlanBackfillAsync(run.Job, run.Due - Hour, run.Due, None), (plan, _) => plan is not null),
         Row(Viewers, c => c.ListPausesAsync(None)),
         Row(Viewers, c => c.ShowQueueAsync(10, None)),
@@ -59,13 +59,13 @@ internal static class ClientRows
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.MarkSucceeded(run with { Due = run.Due.AddYears(1) }, "s1", "repaired"), None), IsFound),
         Row(Operators, c => c.SendAsync(new JobCommand.Kill(ExecutionId.Parse("none.20261124T070000Z"), ""), None)),
         Row(Operators, c => c.PauseJobsAsync(new SetPause(Web, "", "", null), None)),
-        Row(Operators, c => c.LiftPauseAsync(PauseRule.IdOf(Web), None)),
-        Row(OperatorsOfAll, c => c.LiftPauseAsync(PauseRule.IdOf(new JobLabel("team", "db")), None)),
-        Row(Editors, (c, run) => c.SendAsync(new JobCommand.RestartTally(run.Job), None), IsFound),
+        Row(Operators, c => c.LiftPauseAsync(PauseRule.GetId(Web), None)),
+        Row(OperatorsOfAll, c => c.LiftPauseAsync(PauseRule.GetId(new JobLabel("team", "db")), None)),
+        Row(Editors, (c, run) => c.SendAsync(new JobCommand.ResetCounters(run.Job), None), IsFound),
         Row(Editors, (c, run) => c.DeleteOutputAsync(run.Job, run, None), (deleted, _) => deleted is not null),
         Row(Editors, (c, run) => c.DeleteHistoryAsync(run.Job, None), (deleted, _) => deleted),
-        Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(OfWeb(run.Job)), None), (reply, _) => reply is JobReply.Accepted),
-        Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(OfWeb(Deleted(run.Job))), None), (reply, _) => reply is JobReply.Accepted),
+        Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(CreateWebTeamJob(run.Job)), None), (reply, _) => reply is JobReply.Accepted),
+        Row(Editors, (c, run) => c.SendAsync(new JobCommand.Put(CreateWebTeamJob(GetDeletedJobId(run.Job))), None), (reply, _) => reply is JobReply.Accepted),
         Row(Administrators, (c, run) => c.SendAsync(new JobCommand.ResetClock(run.Job), None), IsFound),
         Row(Editors, (c, run) => c.SendAsync(new JobCommand.Delete(run.Job), None), IsFound),
         Row(EditorsOfAll, c => c.PauseJobsAsync(new SetPause(null, "", "", null), None)),
@@ -78,7 +78,7 @@ internal static class ClientRows
     ];
 
     /// <summary>The ID of a deleted job of the same team.</summary>
-    public static JobId Deleted(JobId job) => JobId.Of($"{job}-old");
+    public static JobId GetDeletedJobId(JobId job) => JobId.Of($"{job}-old");
 
     private static bool IsFound(JobReply reply, ExecutionId run) => reply != new JobReply.NotFound(run.Job);
 
@@ -88,19 +88,19 @@ internal static class ClientRows
         return await parts.MoveNextAsync();
     }
 
-    private static JobDefinition OfWeb(JobId job)
+    private static JobDefinition CreateWebTeamJob(JobId job)
     {
-        var plain = new JobDefinition { Name = job, Schedule = ScheduleParser.Parse(ManualSchedule.Word, null, job), Work = new NoopWork() };
+        var plain = new JobDefinition { Name = job, Schedule = ScheduleParser.Parse(ManualSchedule.Keyword, null, job), Work = new NoopWork() };
         return plain with { Labels = plain.Labels.Add(Web.Name, Web.Value) };
     }
 
     private static ClientRow Row<T>(
-        Who who, Func<IDcronClient, ExecutionId, Task<T>> call, Func<T, ExecutionId, bool> reached, [CallerArgumentExpression(nameof(call))] string text = "")
+        AllowedCallers who, Func<IDcronClient, ExecutionId, Task<T>> call, Func<T, ExecutionId, bool> reached, [CallerArgumentExpression(nameof(call))] string text = "")
     {
         return new ClientRow(who, async (client, run) => reached(await call(client, run), run), text);
     }
 
-    private static ClientRow Row(Who who, Func<IDcronClient, Task> call, [CallerArgumentExpression(nameof(call))] string text = "")
+    private static ClientRow Row(AllowedCallers who, Func<IDcronClient, Task> call, [CallerArgumentExpression(nameof(call))] string text = "")
     {
         return new ClientRow(who, (client, _) => CallAsync(client), text);
 

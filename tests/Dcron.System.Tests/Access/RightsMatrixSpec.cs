@@ -17,19 +17,19 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Dcron.SystemTests.Access;
 
 /// <summary>Tests every role, unrestricted and limited to team web, through every interface, on a job of team web and one of team db. A permitted request must behave as it does for an administrator. Any other must be refused or not found, and leave the job unchanged.</summary>
-[Collection(AskingCollection.Name)]
-public sealed partial class RightsMatrixSpec(AskingCluster cluster)
+[Collection(AuthenticatedCollection.Name)]
+public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
 {
     private static readonly string[] Teams = ["web", "db"];
 
     // The unrestricted administrator comes first, because its responses are the baseline.
-    private static readonly Walk[] Walks =
+    private static readonly Scenario[] Scenarios =
     [
-        .. Enum.GetValues<Role>().Reverse().Select(role => new Walk(role, Limited: false, "db")),
-        .. from role in Enum.GetValues<Role>() from team in Teams select new Walk(role, Limited: true, team),
+        .. Enum.GetValues<Role>().Reverse().Select(role => new Scenario(role, Limited: false, "db")),
+        .. from role in Enum.GetValues<Role>() from team in Teams select new Scenario(role, Limited: true, team),
     ];
 
-    private readonly List<string> wrong = [];
+    private readonly List<string> violations = [];
 
     private IEnumerable<RouteEndpoint> Endpoints => cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 
@@ -48,12 +48,12 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
         var calls = typeof(IDcronClient).GetMethods().Select(method => $"c.{method.Name}(")
             .Concat(typeof(JobCommand).GetNestedTypes().Select(command => $"JobCommand.{command.Name}("));
 
-        wrong.AddRange(endpoints.Where(one => one.Metadata.GetMetadata<IAdmission>() is null).Select(one => $"{one} has neither Needs nor Open"));
-        wrong.AddRange(routes.Except(RouteRows.All.Select(row => row.Route)).Select(route => $"{route} has no row in RouteRows"));
-        wrong.AddRange(RouteRows.All.Select(row => row.Route).Except(routes).Select(route => $"{route} is no route"));
-        wrong.AddRange(commands.Except(RouteRows.Commands.Select(row => string.Join(' ', row.Line.Split(' ')[..2]))).Select(line => $"{line} has no row"));
-        wrong.AddRange(calls.Where(call => !ClientRows.All.Any(row => row.Text.Contains(call))).Select(call => $"{call}) has no row in ClientRows"));
-        AssertNothingWrong();
+        violations.AddRange(endpoints.Where(one => one.Metadata.GetMetadata<IAccessRequirement>() is null).Select(one => $"{one} has neither Needs nor Open"));
+        violations.AddRange(routes.Except(RouteRows.All.Select(row => row.Route)).Select(route => $"{route} has no row in RouteRows"));
+        violations.AddRange(RouteRows.All.Select(row => row.Route).Except(routes).Select(route => $"{route} is no route"));
+        violations.AddRange(commands.Except(RouteRows.Commands.Select(row => string.Join(' ', row.Line.Split(' ')[..2]))).Select(line => $"{line} has no row"));
+        violations.AddRange(calls.Where(call => !ClientRows.All.Any(row => row.Text.Contains(call))).Select(call => $"{call}) has no row in ClientRows"));
+        AssertNoViolations();
     }
 
     [Fact]
@@ -62,127 +62,127 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
         var run = ExecutionId.Parse("none.20261124T070000Z");
         foreach (var row in RouteRows.All)
         {
-            var answer = await cluster.SendAsync(token: null, Fill(row.Request, run, "1"), row.Body);
-            var asked = answer.Headers.WwwAuthenticate.Count > 0 || answer.Headers.Location?.OriginalString.Contains("sign-in") == true;
-            Expect(asked == (row.Who != Who.Anybody) && answer.Status < 500, $"{row.Request}: {answer.Status}");
+            var answer = await cluster.SendAsync(token: null, FillPlaceholders(row.Request, run, "1"), row.Body);
+            var requiresSignIn = answer.Headers.WwwAuthenticate.Count > 0 || answer.Headers.Location?.OriginalString.Contains("sign-in") == true;
+            Expect(requiresSignIn == (row.Who != AllowedCallers.Anybody) && answer.Status < 500, $"{row.Request}: {answer.Status}");
         }
 
         // A singleton that resolves the client without a caller must be denied.
         var client = cluster.Services.GetRequiredService<IDcronClient>();
         foreach (var row in ClientRows.All) Expect(await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsDenial: true }, row.Text);
-        AssertNothingWrong();
+        AssertNoViolations();
     }
 
     [Fact]
     public async Task Routes_and_commands_authorize_by_role_and_label()
     {
         RouteRow[] rows = [.. RouteRows.Commands.Select(row => new RouteRow(row.Who, "POST /api/ops", $$"""{"line": "{{row.Line}}"}""")), .. RouteRows.All];
-        var usual = new Dictionary<RouteRow, int>();
-        await WalkAsync("route", async (walk, token, run) =>
+        var baselineStatus = new Dictionary<RouteRow, int>();
+        await RunScenariosAsync("route", async (walk, token, run) =>
         {
-            var dkronId = (await cluster.DoAsync($"GET /v1/jobs/{run.Job}/executions"))[0].GetProperty("id").GetString()!;
-            foreach (var row in rows.Where(row => row.Who != Who.Anybody && !(row.IsFinal && walk.May(row.Who))))
+            var dkronId = (await cluster.SendAsAdminAsync($"GET /v1/jobs/{run.Job}/executions"))[0].GetProperty("id").GetString()!;
+            foreach (var row in rows.Where(row => row.Who != AllowedCallers.Anybody && !(row.StopsNode && walk.IsAllowed(row.Who))))
             {
-                var (request, body) = (Fill(row.Request, run, dkronId), row.Body?.Replace("JOB", run.Job.Value));
+                var (request, body) = (FillPlaceholders(row.Request, run, dkronId), row.Body?.Replace("JOB", run.Job.Value));
                 using var response = await cluster.OpenAsync(token, request, body);
                 var isEndless = row.Route == "GET /api/events" || body?.Contains(" tail") == true;
                 var (status, text) = ((int)response.StatusCode, isEndless ? "" : await response.Content.ReadAsStringAsync());
-                usual.TryAdd(row, status);
-                var (isOfJob, said) = ((request + body).Contains(run.Job.Value), $"{walk}, {request} {body}: {status}");
+                baselineStatus.TryAdd(row, status);
+                var (isOfJob, description) = ((request + body).Contains(run.Job.Value), $"{walk}, {request} {body}: {status}");
 
-                if (!walk.May(row.Who)) Expect(status == 403, $"{said}, not 403");
-                else if (isOfJob && !walk.Covers && !IsPage(row)) Expect(IsNotThere(status, text), $"{said} {text}");
-                else Expect(status == usual[row] && status is not (401 or 403 or >= 500) && !(isOfJob && status == 400), $"{said}, usually {usual[row]}");
-                Expect(walk.Role >= Role.Editor || !text.Contains(AskingCluster.Value), $"{said} shows a value");
-                Expect(!walk.Limited || !text.Contains("work of db"), $"{said} shows another's work");
-                Expect(walk.Covers || isOfJob || !text.Contains(run.Job.Value), $"{said} names another's job");
+                if (!walk.IsAllowed(row.Who)) Expect(status == 403, $"{description}, not 403");
+                else if (isOfJob && !walk.CoversJob && !IsPage(row)) Expect(IsJobHidden(status, text), $"{description} {text}");
+                else Expect(status == baselineStatus[row] && status is not (401 or 403 or >= 500) && !(isOfJob && status == 400), $"{description}, usually {baselineStatus[row]}");
+                Expect(walk.Role >= Role.Editor || !text.Contains(AuthenticatedCluster.SecretValue), $"{description} shows a value");
+                Expect(!walk.Limited || !text.Contains("work of db"), $"{description} shows another's work");
+                Expect(walk.CoversJob || isOfJob || !text.Contains(run.Job.Value), $"{description} names another's job");
             }
         });
     }
 
     [Fact]
-    public Task The_UI_client_authorizes_by_role_and_label() => WalkAsync("client", async (walk, token, run) =>
+    public Task The_UI_client_authorizes_by_role_and_label() => RunScenariosAsync("client", async (walk, token, run) =>
     {
         await using var circuit = cluster.Services.CreateAsyncScope();
         var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
         circuit.ServiceProvider.GetRequiredService<CallerContext>()
-            .Enter(cluster.Services.GetRequiredService<TokenCopy>().Book.Find(id)!.Caller, "127.0.0.1", "ui");
+            .SetCaller(cluster.Services.GetRequiredService<TokenCopy>().Tokens.Find(id)!.Caller, "127.0.0.1", "ui");
         foreach (var row in ClientRows.All)
         {
             try
             {
                 var reached = await row.Call(circuit.ServiceProvider.GetRequiredService<IDcronClient>(), run);
-                Expect(walk.May(row.Who) && (reached is null || reached == walk.Covers), $"{walk}, {row.Text}: let in, job reached: {reached}");
+                Expect(walk.IsAllowed(row.Who) && (reached is null || reached == walk.CoversJob), $"{walk}, {row.Text}: let in, job reached: {reached}");
             }
             catch (RefusalException denied)
             {
-                Expect(walk.May(row.Who) != denied.IsDenial, $"{walk}, {row.Text}: {denied.Message}");
+                Expect(walk.IsAllowed(row.Who) != denied.IsDenial, $"{walk}, {row.Text}: {denied.Message}");
             }
         }
     });
 
-    private async Task WalkAsync(string door, Func<Walk, string, ExecutionId, Task> act)
+    private async Task RunScenariosAsync(string interfaceName, Func<Scenario, string, ExecutionId, Task> act)
     {
-        var runs = await Task.WhenAll(Walks.Select((walk, i) => PrepareAsync(JobId.Of($"{door}-{i}-{walk.Team}"), walk.Team)));
-        await cluster.DoAsync("POST /api/pauses", """{"label": "team=none"}""");
-        foreach (var (i, (walk, run)) in Walks.Zip(runs).Index())
+        var runs = await Task.WhenAll(Scenarios.Select((walk, i) => PrepareAsync(JobId.Of($"{interfaceName}-{i}-{walk.Team}"), walk.Team)));
+        await cluster.SendAsAdminAsync("POST /api/pauses", """{"label": "team=none"}""");
+        foreach (var (i, (walk, run)) in Scenarios.Zip(runs).Index())
         {
-            var before = await StateAsync(run.Job);
-            await act(walk, await cluster.TokenAsync($"{door}{i}", walk.Role, walk.Limited ? "web" : null), run);
-            if (!walk.Covers || walk.Role == Role.Viewer) Expect(before == await StateAsync(run.Job), $"{walk} has changed the job");
+            var before = await GetJobStateAsync(run.Job);
+            await act(walk, await cluster.CreateTokenAsync($"{interfaceName}{i}", walk.Role, walk.Limited ? "web" : null), run);
+            if (!walk.CoversJob || walk.Role == Role.Viewer) Expect(before == await GetJobStateAsync(run.Job), $"{walk} has changed the job");
             // Dkron's toggle rewrites the definition, and must not save the masked values that an operator sees.
-            if (walk.Role == Role.Operator) Expect(!(await StateAsync(run.Job)).Contains("***"), $"{walk} has masked the job's values");
+            if (walk.Role == Role.Operator) Expect(!(await GetJobStateAsync(run.Job)).Contains("***"), $"{walk} has masked the job's values");
         }
 
-        AssertNothingWrong();
+        AssertNoViolations();
     }
 
     private async Task<ExecutionId> PrepareAsync(JobId job, string team)
     {
-        var (run, old) = (ExecutionId.Parse(await cluster.JobWithRunAsync(job.Value, team)), ClientRows.Deleted(job));
-        await cluster.DoAsync($"PUT /api/jobs/{old}", AskingCluster.Document(old.Value, team));
-        await cluster.DoAsync($"DELETE /api/jobs/{old}");
+        var (run, old) = (ExecutionId.Parse(await cluster.CreateJobWithRunAsync(job.Value, team)), ClientRows.GetDeletedJobId(job));
+        await cluster.SendAsAdminAsync($"PUT /api/jobs/{old}", AuthenticatedCluster.CreateJobJson(old.Value, team));
+        await cluster.SendAsAdminAsync($"DELETE /api/jobs/{old}");
         var (client, hour) = (cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), TimeSpan.FromHours(1));
         await Until.TrueAsync(
             $"{run} is counted", async () => (await client.ChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0);
         return run;
     }
 
-    private async Task<string> StateAsync(JobId job) =>
-        (await cluster.DoAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.DoAsync($"GET /api/jobs/{job}/executions")).GetRawText();
+    private async Task<string> GetJobStateAsync(JobId job) =>
+        (await cluster.SendAsAdminAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.SendAsAdminAsync($"GET /api/jobs/{job}/executions")).GetRawText();
 
-    private static bool IsNotThere(int status, string text) =>
+    private static bool IsJobHidden(int status, string text) =>
         status is 404 or 409 || text.Contains("is used by a job") || text.Contains("is taken by a job") || text == """{"items":[],"next":null}""";
 
     // UI pages report a missing job in their own text, so they are exempt from the not-found check.
     private static bool IsPage(RouteRow row) => !row.Request.Contains(" /api/") && !row.Request.Contains(" /v1/");
 
-    private static string Fill(string request, ExecutionId run, string dkronId) => Placeholder().Replace(request, part => part.Groups["noun"].Value switch
+    private static string FillPlaceholders(string request, ExecutionId run, string dkronId) => Placeholder().Replace(request, part => part.Groups["noun"].Value switch
     {
         "executions" when part.Value == "{job}" => run.Job.Value,
         "executions" => request.Contains("/v1/") ? dkronId : run.ToString(),
         "jobs" => run.Job.Value,
         "nodes" => "a",
-        "pauses" => PauseRule.IdOf(new JobLabel("team", "web")),
+        "pauses" => PauseRule.GetId(new JobLabel("team", "web")),
         _ => "own",
     });
 
     private void Expect(bool holds, string otherwise)
     {
-        if (!holds) wrong.Add(otherwise);
+        if (!holds) violations.Add(otherwise);
     }
 
-    private void AssertNothingWrong() => Assert.True(wrong.Count == 0, string.Join('\n', wrong));
+    private void AssertNoViolations() => Assert.True(violations.Count == 0, string.Join('\n', violations));
 
     [GeneratedRegex(@"(?<=(?<noun>\w*)/)\{[^}]*\}", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex Placeholder();
 
     /// <param name="Team">The team that owns the job under test.</param>
-    private sealed record Walk(Role Role, bool Limited, string Team)
+    private sealed record Scenario(Role Role, bool Limited, string Team)
     {
-        public bool Covers => !Limited || Team == "web";
+        public bool CoversJob => !Limited || Team == "web";
 
-        public bool May(Who who) => who.Admits(Role, Limited);
+        public bool IsAllowed(AllowedCallers who) => who.Admits(Role, Limited);
 
         public override string ToString() => $"{Role} of {(Limited ? "web" : "all")} on {Team}";
     }

@@ -1,13 +1,13 @@
-using static Dcron.SystemTests.Access.Who;
+using static Dcron.SystemTests.Access.AllowedCallers;
 
 namespace Dcron.SystemTests.Access;
 
 /// <param name="Request">The method and route pattern, with an optional query.</param>
 /// <param name="Body">The request body. JOB is replaced with a job name.</param>
-internal sealed record RouteRow(Who Who, string Request, string? Body = null)
+internal sealed record RouteRow(AllowedCallers Who, string Request, string? Body = null)
 {
     /// <summary>The request would stop the node, so it is sent only for callers that must be refused.</summary>
-    public bool IsFinal { get; init; }
+    public bool StopsNode { get; init; }
 
     public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
 }
@@ -18,7 +18,7 @@ internal static class RouteRows
     private const string Job = """{"name": "JOB", "labels": {"team": "web"}, "schedule": "@manually", "work": {"kind": "noop"}}""";
     private const string DkronJob = """{"name": "JOB", "metadata": {"team": "web"}, "schedule": "@manually", "executor": "noop"}""";
 
-    private static readonly (Who Who, string Path)[] Pages =
+    private static readonly (AllowedCallers Who, string Path)[] Pages =
     [
         (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
         (Viewers, "/night"), (Viewers, "/runs"), (Viewers, "/search"), (Viewers, "/wall"), (Viewers, "/pauses"), (Viewers, "/queue"),
@@ -190,11 +190,11 @@ internal static class RouteRows
         new(Administrators, "POST /api/invitations"),
         new(Administrators, "POST /api/nodes/{name}/revoke"),
         new(Administrators, "POST /api/authority/rotate"),
-        new(Administrators, "POST /v1/leave") { IsFinal = true },
+        new(Administrators, "POST /v1/leave") { StopsNode = true },
     ];
 
     /// <summary>The commands of <c>dcron pbm</c>.</summary>
-    public static readonly (Who Who, string Line)[] Commands =
+    public static readonly (AllowedCallers Who, string Line)[] Commands =
     [
         (Viewers, "cluster show"), (Viewers, "cluster status"), (Viewers, "cluster tail"),
         (Viewers, "dcron jobs"), (Viewers, "dcron leader"), (Viewers, "dcron why JOB"),

@@ -12,26 +12,26 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Dcron.SystemTests.Access;
 
 /// <summary>Tests isolation and auditing for teams that share a cluster.</summary>
-[Collection(AskingCollection.Name)]
-public sealed class TeamsSpec(AskingCluster cluster)
+[Collection(AuthenticatedCollection.Name)]
+public sealed class TeamsSpec(AuthenticatedCluster cluster)
 {
     private IDcronClient Client => cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
 
     [Fact]
     public async Task A_token_cannot_impersonate_another_user()
     {
-        await cluster.DoAsync("PUT /api/jobs/invoices", AskingCluster.Document("invoices", "billing"));
-        var token = await cluster.TokenAsync("mallory", Role.Operator, "billing");
+        await cluster.SendAsAdminAsync("PUT /api/jobs/invoices", AuthenticatedCluster.CreateJobJson("invoices", "billing"));
+        var token = await cluster.CreateTokenAsync("mallory", Role.Operator, "billing");
         foreach (var name in new[] { "intermediate", "ada@example.org" })
         {
-            var wish = $$$"""{"name": "{{{name}}}", "role": "operator", "labels": {"team": "billing"}}""";
-            token = (await cluster.SendAsync(token, "POST /api/tokens", wish)).Json.GetProperty("token").GetString()!;
+            var body = $$$"""{"name": "{{{name}}}", "role": "operator", "labels": {"team": "billing"}}""";
+            token = (await cluster.SendAsync(token, "POST /api/tokens", body)).Json.GetProperty("token").GetString()!;
         }
 
         await cluster.SendAsync(token, "POST /api/jobs/invoices/pause");
 
-        Assert.Equal("mallory's token ada@example.org", (await cluster.DoAsync("GET /api/jobs/invoices")).GetProperty("paused").GetProperty("by").GetString());
-        var entry = (await cluster.DoAsync("GET /api/audit?who=ada@example.org&action=job.pause")).GetProperty("items")[0];
+        Assert.Equal("mallory's token ada@example.org", (await cluster.SendAsAdminAsync("GET /api/jobs/invoices")).GetProperty("paused").GetProperty("by").GetString());
+        var entry = (await cluster.SendAsAdminAsync("GET /api/audit?who=ada@example.org&action=job.pause")).GetProperty("items")[0];
         Assert.Equal("token created by mallory", entry.GetProperty("detail").GetString());
     }
 
@@ -42,13 +42,13 @@ public sealed class TeamsSpec(AskingCluster cluster)
     public async Task A_cursor_is_opaque_to_a_team_and_works_on_another_node(string name, string list)
     {
         var job = "paged-" + name;
-        await cluster.JobWithRunAsync(job, job);
-        await cluster.JobWithRunAsync(job, job);
-        var token = await cluster.TokenAsync(job, Role.Viewer, job);
+        await cluster.CreateJobWithRunAsync(job, job);
+        await cluster.CreateJobWithRunAsync(job, job);
+        var token = await cluster.CreateTokenAsync(job, Role.Viewer, job);
 
         // The job reaches the other node, and its runs reach the history, shortly after the API has responded.
         var both = list.Replace("limit=1", "limit=2", StringComparison.Ordinal);
-        foreach (var endpoint in new[] { cluster.Endpoint, cluster.OtherEndpoint })
+        foreach (var endpoint in new[] { cluster.Endpoint, cluster.SchedulerEndpoint })
         {
             await Until.TrueAsync($"{endpoint} lists two items", async () =>
                 await cluster.SendAsync(token, $"GET {endpoint}{both}") is { Status: 200 } page && page.Json.GetProperty("items").GetArrayLength() == 2);
@@ -56,7 +56,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
 
         var first = (await cluster.SendAsync(token, "GET " + list)).Json;
         var cursor = first.GetProperty("next").GetString()!;
-        var second = (await cluster.SendAsync(token, $"GET {cluster.OtherEndpoint}{list}&cursor={cursor}")).Json;
+        var second = (await cluster.SendAsync(token, $"GET {cluster.SchedulerEndpoint}{list}&cursor={cursor}")).Json;
 
         // Every unencrypted cursor contains a timestamp in digits.
         Assert.DoesNotMatch("[0-9]{8}", Encoding.Latin1.GetString(Base64Url.DecodeFromChars(cursor)));
@@ -67,12 +67,12 @@ public sealed class TeamsSpec(AskingCluster cluster)
     [Fact]
     public async Task Acknowledging_the_job_of_another_team_is_denied()
     {
-        await cluster.DoAsync("PUT /api/jobs/theirs", AskingCluster.Document("theirs", "theirs"));
-        var token = await cluster.TokenAsync("stranger", Role.Operator, "strangers");
+        await cluster.SendAsAdminAsync("PUT /api/jobs/theirs", AuthenticatedCluster.CreateJobJson("theirs", "theirs"));
+        var token = await cluster.CreateTokenAsync("stranger", Role.Operator, "strangers");
 
         await cluster.SendAsync(token, "POST /api/alerts/acknowledge", """{"job": "theirs", "reason": "mine"}""");
 
-        await Until.SeenAsync("it is audited", () => cluster.DoAsync("GET /api/audit?who=stranger&action=alert.acknowledge"), page =>
+        await Until.SeenAsync("it is audited", () => cluster.SendAsAdminAsync("GET /api/audit?who=stranger&action=alert.acknowledge"), page =>
             page.GetProperty("items").EnumerateArray().Select(entry => entry.GetProperty("outcome").GetString()).SequenceEqual(["Denied"]));
         Assert.Contains("deliveries", (await cluster.SendAsync(token, "GET /api/alerts/deliveries")).Json.GetProperty("detail").GetString());
     }
@@ -80,11 +80,11 @@ public sealed class TeamsSpec(AskingCluster cluster)
     [Fact]
     public async Task A_pause_records_whether_an_administrator_set_it()
     {
-        var (token, client) = (await cluster.TokenAsync("pauser", Role.Operator, "halted"), Client);
-        await cluster.DoAsync("PUT /api/jobs/halted", AskingCluster.Document("halted", "halted"));
+        var (token, client) = (await cluster.CreateTokenAsync("pauser", Role.Operator, "halted"), Client);
+        await cluster.SendAsAdminAsync("PUT /api/jobs/halted", AuthenticatedCluster.CreateJobJson("halted", "halted"));
         var label = new JobLabel("team", "halted");
 
-        foreach (var (caller, expected) in new[] { (cluster.Admin, true), (token, false) })
+        foreach (var (caller, expected) in new[] { (cluster.AdminToken, true), (token, false) })
         {
             await cluster.SendAsync(caller, "POST /api/jobs/halted/pause");
             await cluster.SendAsync(caller, "POST /api/pauses", """{"label": "team=halted"}""");
@@ -93,7 +93,7 @@ public sealed class TeamsSpec(AskingCluster cluster)
             Assert.Equal(expected, (await client.ListPausesAsync(default)).Single(rule => rule.Label == label).ByAdministrator);
         }
 
-        await cluster.DoAsync("DELETE /api/pauses/" + PauseRule.IdOf(label));
+        await cluster.SendAsAdminAsync("DELETE /api/pauses/" + PauseRule.GetId(label));
     }
 
     [Fact]

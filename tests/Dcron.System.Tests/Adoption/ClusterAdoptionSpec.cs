@@ -9,23 +9,23 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
 {
     private const string Ready = "dcron is ready";
 
-    private static readonly string[] Adopting = ["dcron.executor.orphans=adopt", "dcron.executor.return-grace=30m", "dcron.node.drain-timeout=30m"];
+    private static readonly string[] AdoptionSettings = ["dcron.executor.orphans=adopt", "dcron.executor.return-grace=30m", "dcron.node.drain-timeout=30m"];
 
     private readonly Gates gates = new(Directory.CreateTempSubdirectory("dcron-adopt-").FullName);
     private readonly List<TestNode> nodes = [];
     private readonly SharedPostgres postgres;
     private readonly JobDriver jobs;
-    private TestNode? asked;
+    private TestNode? apiNode;
 
     public ClusterAdoptionSpec(SharedPostgres postgres) =>
-        (this.postgres, jobs) = (postgres, JobDriver.Of(() => asked!, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}"))));
+        (this.postgres, jobs) = (postgres, JobDriver.ForNode(() => apiNode!, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}"))));
 
     [Fact]
     public async Task Commands_survive_a_handover_a_crash_and_the_loss_of_all_schedulers_and_sigterm_still_drains()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         string[] scheduler = ["dcron.scheduler.no-node-grace=5m", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"];
-        var a = asked = Start("a", "postgresql.conf", [.. scheduler, .. Adopting]);
+        var a = apiNode = Start("a", "postgresql.conf", [.. scheduler, .. AdoptionSettings]);
         await jobs.UntilLoggedAsync(a, Ready);
         var b = Start("b", "postgresql.conf", [.. scheduler, "akka.cluster.roles=scheduler,api"]);
         await StartJobsOnOnlyExecutorAsync();
@@ -41,15 +41,15 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await jobs.RunAsync("unreported", gates.Command("unreported", exitCode: 8), new { target = new { tags = new { host = member.Name } } });
         await jobs.UntilStartedAsync("unreported");
 
-        asked = b;
+        apiNode = b;
         await HandOverAsync(a);
         await CrashAsync(a);
         await b.KillAsync();
         // The member sees this command end, but exits before any history has stored its output.
         gates.Open("unreported");
-        Assert.All((string[])["exclusive", "ticking", "killed", "member", "linked"], job => Assert.True(gates.Runs(job), job));
+        Assert.All((string[])["exclusive", "ticking", "killed", "member", "linked"], job => Assert.True(gates.IsRunning(job), job));
         gates.Open("linked");
-        (asked = a).Restart();
+        (apiNode = a).Restart();
         await a.UntilReadyAsync();
         // The member discovers that the cluster has re-formed without it.
         Assert.Equal((int)NodeExitCode.Downed, await member.ExitCodeAsync());
@@ -76,8 +76,8 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await jobs.RunAsync("handed", gates.Command("handed", exitCode: 7));
         await jobs.RunAsync("killed", gates.Command("killed"), new { retry = new { attempts = 2, delay = "0s" } });
         await jobs.ApplyAsync("exclusive", gates.Command("exclusive"), new { overlap = "skip", onLost = "rerun" });
-        await jobs.ApplyAsync("alarm", gates.Begin("alarm"), new { after = new { jobs = (string[])["exclusive"], on = "failure" } });
-        await jobs.ApplyAsync("next", gates.Begin("next"), new { after = new { jobs = (string[])["exclusive"], on = "success" } });
+        await jobs.ApplyAsync("alarm", gates.RecordStartScript("alarm"), new { after = new { jobs = (string[])["exclusive"], on = "failure" } });
+        await jobs.ApplyAsync("next", gates.RecordStartScript("next"), new { after = new { jobs = (string[])["exclusive"], on = "success" } });
         await jobs.RunAgainAsync("exclusive", "exclusive");
         await jobs.ApplyAsync("ticking", gates.Command("ticking"), new { schedule = "* * * * * *", overlap = "skip" });
         await gates.UntilBegunAsync("handed", "killed", "exclusive", "ticking");
@@ -88,7 +88,7 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await jobs.DcronAsync("cluster handover --yes");
         await jobs.UntilLoggedAsync(active, Ready, times: 2);
         gates.Open("handed");
-        await jobs.EndsWithAsync("handed", "Failed 7 before\nafter\n");
+        await jobs.AssertAttemptsAsync("handed", "Failed 7 before\nafter\n");
     }
 
     private async Task CrashAsync(TestNode node)
@@ -99,26 +99,26 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         var awaited = await jobs.UntilAttemptAsync("exclusive", "is awaited", attempt => attempt["awaitedUntil"] is not null);
         Assert.InRange((DateTimeOffset)awaited["awaitedUntil"]!, crashedAt.AddMinutes(29), TimeProvider.System.GetUtcNow().AddMinutes(31));
         Assert.Contains("which is away. It is awaited until", await jobs.DcronAsync("job why exclusive"), StringComparison.Ordinal);
-        Assert.Contains("overlap policy is skip", (await jobs.TryAsync("job run exclusive")).Error, StringComparison.Ordinal);
-        await jobs.DcronAsync($"execution kill {jobs.IdOf("killed")}");
+        Assert.Contains("overlap policy is skip", (await jobs.TryDcronAsync("job run exclusive")).Error, StringComparison.Ordinal);
+        await jobs.DcronAsync($"execution kill {jobs.GetExecutionId("killed")}");
     }
 
     private async Task CheckResultsAsync()
     {
-        await jobs.EndsWithAsync("killed", "Cancelled  before\n");
-        await jobs.EndsWithAsync("linked", "Failed 6 before\nafter\n");
-        await jobs.EndsWithAsync("unreported", "Failed 8 before\nafter\n");
+        await jobs.AssertAttemptsAsync("killed", "Cancelled  before\n");
+        await jobs.AssertAttemptsAsync("linked", "Failed 6 before\nafter\n");
+        await jobs.AssertAttemptsAsync("unreported", "Failed 8 before\nafter\n");
         gates.Open("exclusive");
         gates.Open("member");
-        await jobs.EndsWithAsync("member", "Failed 6 before\nafter\n");
-        await jobs.EndsWithAsync("exclusive", "Succeeded 0 before\nafter\n");
+        await jobs.AssertAttemptsAsync("member", "Failed 6 before\nafter\n");
+        await jobs.AssertAttemptsAsync("exclusive", "Succeeded 0 before\nafter\n");
         await gates.UntilBegunAsync("next");
 
-        Assert.Equal(0, gates.Starts("alarm"));
-        Assert.All((string[])["exclusive", "next", "ticking", "killed", "member", "linked"], job => Assert.Equal(1, gates.Starts(job)));
-        Assert.True(gates.Runs("ticking"));
+        Assert.Equal(0, gates.CountStarts("alarm"));
+        Assert.All((string[])["exclusive", "next", "ticking", "killed", "member", "linked"], job => Assert.Equal(1, gates.CountStarts(job)));
+        Assert.True(gates.IsRunning("ticking"));
         gates.Open("ticking");
-        await jobs.UntilAsync("the schedule goes on", () => Task.FromResult(gates.Starts("ticking") > 1));
+        await jobs.UntilAsync("the schedule goes on", () => Task.FromResult(gates.CountStarts("ticking") > 1));
     }
 
     private async Task DrainBySigtermAsync(TestNode node)
@@ -132,21 +132,21 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         gates.Open("drained");
 
         Assert.Equal(0, await node.ExitCodeAsync());
-        await jobs.EndsWithAsync("drained", "Succeeded 0 before\nafter\n");
+        await jobs.AssertAttemptsAsync("drained", "Succeeded 0 before\nafter\n");
         await node.Shims.UntilNoneAsync();
         Assert.Empty(Directory.GetFiles(gates.PathOf($"{node.Name}.data/{node.Name}.shims")));
     }
 
     private TestNode StartExecutor(string name, string connection, params TestNode[] seeds) => Start(name, "executor.conf",
     [
-        .. Adopting, $"dcron.node.tags.host={name}", $"dcron.node.connection={connection}",
+        .. AdoptionSettings, $"dcron.node.tags.host={name}", $"dcron.node.connection={connection}",
         $"akka.cluster.seed-nodes={string.Join(',', seeds.Select(seed => $"akka.tcp://dcron@127.0.0.1:{seed.Port}"))}",
     ]);
 
     private TestNode Start(string name, string conf, string[] settings)
     {
         var ports = FreePorts.Next(2);
-        nodes.Add(TestNode.Start(name, ports[0], ports[1], gates.PathOf($"{name}.data"), settings, TestNode.Conf(conf)));
+        nodes.Add(TestNode.Start(name, ports[0], ports[1], gates.PathOf($"{name}.data"), settings, TestNode.ConfigPath(conf)));
         return nodes[^1];
     }
 }

@@ -13,7 +13,7 @@ internal sealed class FollowedCommand
     public FollowedCommand(Run run, Func<Run, CancellationToken, Task<RunEnd>> perform)
     {
         Output = run.Output;
-        ending = perform(run with { Kill = Stop.Killed, StopReason = () => Stop.Reason, Used = used => Usage = used }, Stop.Requested);
+        ending = perform(run with { Kill = Stop.Killed, StopReason = () => Stop.Reason, OnResourceUsage = used => Usage = used }, Stop.Requested);
     }
 
     public AttemptStop Stop { get; } = new();
@@ -24,17 +24,17 @@ internal sealed class FollowedCommand
 
     public bool HasEnded => ending.IsCompleted;
 
-    public Task<RunEnd> EndAsync() => ending.WaitAsync(Until.Patience, TimeProvider.System);
+    public Task<RunEnd> WaitForEndAsync() => ending.WaitAsync(Until.Patience, TimeProvider.System);
 
     public async Task<(Outcome Outcome, int? ExitCode, string Output)> ResultAsync()
     {
-        var end = await EndAsync();
+        var end = await WaitForEndAsync();
         return (end.Outcome, end.ExitCode, Output.ToText());
     }
 
     public async Task<(Outcome Outcome, string Reason)> ReasonAsync()
     {
-        var end = await EndAsync();
+        var end = await WaitForEndAsync();
         return (end.Outcome, end.Reason);
     }
 

@@ -12,11 +12,11 @@ public sealed class LateReturnSpec : IAsyncDisposable
     public async Task Commands_are_terminated_when_their_node_returns_too_late_or_is_revoked()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
-        TestMachine.Done(await first.InitAsync());
+        TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
         string[] settings = ["--set", "dcron.node.tags.kind=worker", "--set", "dcron.executor.return-grace=5s"];
-        TestMachine.Done(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), settings));
-        await using var node = TestNode.StartAsSetUp("worker", worker.Data, new HttpClient());
+        TestMachine.AssertSucceeded(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), settings));
+        await using var node = TestNode.StartFromNodeConf("worker", worker.Data, new HttpClient());
         var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
         var target = new { tags = new { kind = "worker" } };
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
@@ -29,13 +29,13 @@ public sealed class LateReturnSpec : IAsyncDisposable
 
         await node.KillAsync();
 
-        foreach (var job in all) Assert.Equal("Lost", $"{(await jobs.EndOfAsync(job))["outcome"]}");
-        Assert.Equal((false, true), (gates.Runs("exclusive"), gates.Runs("running")));
+        foreach (var job in all) Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync(job))["outcome"]}");
+        Assert.Equal((false, true), (gates.IsRunning("exclusive"), gates.IsRunning("running")));
         gates.Open("finished");
         await gates.UntilEndedAsync("finished");
         node.Restart();
-        await jobs.UntilAsync("the command is cut off and its shim has ended", () => Task.FromResult(!Gates.IsAlive(gates.Shim("running"))));
-        Assert.False(gates.Runs("running"));
+        await jobs.UntilAsync("the command is cut off and its shim has ended", () => Task.FromResult(!Gates.IsAlive(gates.ShimPid("running"))));
+        Assert.False(gates.IsRunning("running"));
         var finished = await jobs.UntilAttemptAsync("finished", "has its real result", attempt => attempt["exitCode"] is not null);
         Assert.Equal((3, "before\nafter\n"), ((int)finished["exitCode"]!, $"{finished["output"]}"));
 
@@ -46,9 +46,9 @@ public sealed class LateReturnSpec : IAsyncDisposable
 
         Assert.Equal((int)NodeExitCode.Configuration, await node.ExitCodeAsync());
         await node.Shims.UntilNoneAsync();
-        Assert.False(gates.Runs("revoked"));
-        Assert.Equal("Lost", $"{(await jobs.EndOfAsync("revoked"))["outcome"]}");
-        Assert.All(all, job => Assert.Equal(1, gates.Starts(job)));
+        Assert.False(gates.IsRunning("revoked"));
+        Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync("revoked"))["outcome"]}");
+        Assert.All(all, job => Assert.Equal(1, gates.CountStarts(job)));
     }
 
     public async ValueTask DisposeAsync()

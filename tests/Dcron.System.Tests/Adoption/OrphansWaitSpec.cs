@@ -11,9 +11,9 @@ public sealed class OrphansWaitSpec
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         await using var one = await OneNode.StartAsync("dcron.executor.orphans=wait");
         var node = one.Process;
-        var jobs = JobDriver.Of(() => node, () => node.Log);
+        var jobs = JobDriver.ForNode(() => node, () => node.Log);
         var gates = new Gates(one.Directory);
-        await jobs.RunAsync("prints", $"{gates.Begin("prints")}; {gates.Wait("prints")}; seq 100000 && {gates.Opens("printed")}");
+        await jobs.RunAsync("prints", $"{gates.RecordStartScript("prints")}; {gates.WaitScript("prints")}; seq 100000 && {gates.OpenScript("printed")}");
         await gates.UntilBegunAsync("prints");
         await node.KillAsync();
         node.Restart();
@@ -21,15 +21,15 @@ public sealed class OrphansWaitSpec
 
         gates.Open("prints");
 
-        var execution = await jobs.EndOfAsync("prints");
+        var execution = await jobs.UntilEndedAsync("prints");
         Assert.Equal(("Lost", true), ($"{execution["outcome"]}", gates.IsOpen("printed")));
         Assert.Contains("it went on to its end", $"{execution["reason"]}", StringComparison.Ordinal);
-        await Gates.UntilGoneAsync(gates.Shim("prints"));
+        await Gates.UntilGoneAsync(gates.ShimPid("prints"));
 
         await jobs.RunAsync("daemon", gates.LeavingDaemon("daemon"));
         await jobs.RunAsync("lasting", gates.LeavingDaemon("lasting"));
-        await jobs.EndOfAsync("daemon");
-        await jobs.EndOfAsync("lasting");
+        await jobs.UntilEndedAsync("daemon");
+        await jobs.UntilEndedAsync("lasting");
         Assert.Equal(0, await node.TerminateAsync());
         gates.Open("daemon");
         await gates.UntilOpenAsync("daemon.wrote");

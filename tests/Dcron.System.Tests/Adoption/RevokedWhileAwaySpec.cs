@@ -13,10 +13,10 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
     [Fact]
     public async Task A_revoked_executor_ends_its_commands_whether_the_cluster_or_its_files_report_the_revocation()
     {
-        TestMachine.Done(await first.InitAsync());
+        TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
-        TestMachine.Done(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
-        await using var node = TestNode.StartAsSetUp("worker", worker.Data, new HttpClient());
+        TestMachine.AssertSucceeded(await worker.JoinAsync(first.Address, await first.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
+        await using var node = TestNode.StartFromNodeConf("worker", worker.Data, new HttpClient());
         var jobs = new JobDriver((line, input) => first.DcronAsync(line, input), () => $"{first.Log}\n===== worker\n{node.Log}");
         await jobs.UntilLoggedAsync(node, "Connected to the active scheduler");
         // Jobs that allow overlap are never fenced.
@@ -25,11 +25,11 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
         await node.KillAsync();
         await jobs.DcronAsync("node revoke worker --timeout 2m");
 
-        await StartEndsAsync(node, "asked");
+        await AssertRestartEndsCommandAsync(node, "asked");
 
         File.Copy(first.TrustFile("cluster.json"), worker.TrustFile("cluster.json"), overwrite: true);
-        await LeaveCommandAsync("known");
-        await StartEndsAsync(node, "known");
+        await LeaveOrphanedCommandAsync("known");
+        await AssertRestartEndsCommandAsync(node, "known");
         Assert.Contains("dcrond cannot start", node.Log, StringComparison.Ordinal);
     }
 
@@ -40,9 +40,9 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
         await worker.DisposeAsync();
     }
 
-    private async Task StartEndsAsync(TestNode node, string job)
+    private async Task AssertRestartEndsCommandAsync(TestNode node, string job)
     {
-        Assert.True(Gates.Runs(job), node.Log);
+        Assert.True(Gates.IsRunning(job), node.Log);
         var logged = node.Log.Length;
 
         node.Restart();
@@ -50,10 +50,10 @@ public sealed class RevokedWhileAwaySpec : IAsyncDisposable
         Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
         Assert.Contains("The node worker was revoked", node.Log[logged..], StringComparison.Ordinal);
         await Gates.UntilEndedAsync(job);
-        await Gates.UntilGoneAsync(Gates.Shim(job));
+        await Gates.UntilGoneAsync(Gates.ShimPid(job));
     }
 
-    private async Task LeaveCommandAsync(string job)
+    private async Task LeaveOrphanedCommandAsync(string job)
     {
         machine.Options = machine.Options with { SocketFolder = Path.Combine(worker.Data, "worker.shims") };
         var predecessor = await machine.StartAsync();

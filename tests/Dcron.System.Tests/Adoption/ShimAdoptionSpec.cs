@@ -44,18 +44,18 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var (ended, running) = (second.Follow("ended"), second.Follow("running"));
 
         Assert.Equal((Outcome.Failed, 3, "before\nafter\n"), await ended.ResultAsync());
-        Assert.InRange((await ended.EndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
+        Assert.InRange((await ended.WaitForEndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
         Assert.NotNull(ended.Usage);
         await running.UntilOutputAsync("before\n");
         var held = second.Adopted["running"];
-        Assert.Equal((RunOf("running", "").Attempt.Id, new Incarnation(1), Due), (held.Id, held.Owner, held.StartedAt));
-        Assert.Equal(ProcessIdentity.Of(Gates.Pid("running")), held.Process);
+        Assert.Equal((CreateRun("running", "").Attempt.Id, new Incarnation(1), Due), (held.Id, held.Owner, held.StartedAt));
+        Assert.Equal(ProcessIdentity.Find(Gates.Pid("running")), held.Process);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(machine.Options.SocketFolder!));
         Gates.Open("running");
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await running.ResultAsync());
 
         second.Settle("ended", "running");
-        await Gates.UntilGoneAsync(Gates.Shim("running"));
+        await Gates.UntilGoneAsync(Gates.ShimPid("running"));
         await second.CrashAsync();
         await machine.Shims.UntilNoneAsync();
         Assert.Empty(machine.Sockets);
@@ -66,30 +66,30 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     public async Task Commands_unread_by_the_shim_at_a_crash_start_once_and_are_adopted()
     {
         var first = await machine.StartAsync();
-        await first.Start("probe", Gates.Begin("probe")).EndAsync();
+        await first.Start("probe", Gates.RecordStartScript("probe")).WaitForEndAsync();
         first.Settle("probe");
-        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigStop);
+        Gates.Signal(Gates.ShimPid("probe"), Unix.Current.SigStop);
         string[] jobs = ["a", "b", "c"];
-        foreach (var job in jobs) first.Start(job, $"{Gates.Begin(job)}; echo {job}");
-        await first.UntilOrderedAsync(jobs.Length);
+        foreach (var job in jobs) first.Start(job, $"{Gates.RecordStartScript(job)}; echo {job}");
+        await first.UntilSentAsync(jobs.Length);
         var crashed = first.CrashAsync();
 
         var attaching = machine.StartAsync();
-        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigCont);
+        Gates.Signal(Gates.ShimPid("probe"), Unix.Current.SigCont);
         await crashed;
         var second = await attaching;
 
         Assert.Equal(jobs, second.Adopted.Keys.Order(StringComparer.Ordinal));
         foreach (var job in jobs) Assert.Equal((Outcome.Succeeded, 0, $"{job}\n"), await second.Follow(job).ResultAsync());
-        Assert.All(jobs, job => Assert.Equal(1, Gates.Starts(job)));
+        Assert.All(jobs, job => Assert.Equal(1, Gates.CountStarts(job)));
     }
 
     [Fact]
     public async Task A_result_survives_repeated_node_crashes_until_it_is_acknowledged()
     {
         var node = await machine.StartAsync();
-        await node.Start("settled", "true").EndAsync();
-        var end = await node.Start("open", $"{Gates.Begin("open")}; echo kept; exit 4").EndAsync();
+        await node.Start("settled", "true").WaitForEndAsync();
+        var end = await node.Start("open", $"{Gates.RecordStartScript("open")}; echo kept; exit 4").WaitForEndAsync();
         node.Settle("settled");
 
         for (var crash = 0; crash < 2; crash++)
@@ -97,11 +97,11 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
             await node.CrashAsync();
             node = await machine.StartAsync();
             Assert.Equal("open", Assert.Single(node.Adopted.Keys));
-            Assert.Equal((end, "kept\n"), (await node.Follow("open").EndAsync(), node.Adopted["open"].Output.ToText()));
+            Assert.Equal((end, "kept\n"), (await node.Follow("open").WaitForEndAsync(), node.Adopted["open"].Output.ToText()));
         }
 
         node.Settle("open");
-        await Gates.UntilGoneAsync(Gates.Shim("open"));
+        await Gates.UntilGoneAsync(Gates.ShimPid("open"));
     }
 
     [Fact]
@@ -109,8 +109,8 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     {
         const long gigabyte = 1 << 30;
         var first = await machine.StartAsync();
-        var command = $"echo before; {Gates.Begin("flood")}; {Gates.Wait("flood")}; head -c {gigabyte} /dev/zero; printf 'after---'";
-        await first.Start(RunOf("flood", command) with { Output = new OutputBuffer(16) }).UntilOutputAsync("before\n");
+        var command = $"echo before; {Gates.RecordStartScript("flood")}; {Gates.WaitScript("flood")}; head -c {gigabyte} /dev/zero; printf 'after---'";
+        await first.Start(CreateRun("flood", command) with { Output = new OutputBuffer(16) }).UntilOutputAsync("before\n");
         await Gates.UntilBegunAsync("flood");
         await first.CrashAsync();
         Gates.Open("flood");
@@ -118,10 +118,10 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
 
         var flood = (await machine.StartAsync()).Follow("flood");
 
-        Assert.Equal(Outcome.Succeeded, (await flood.EndAsync()).Outcome);
+        Assert.Equal(Outcome.Succeeded, (await flood.WaitForEndAsync()).Outcome);
         Assert.Equal(new OutputPart(7, "\u2400", 8, 0), flood.Output.Read(7, 100, ended: true));
         Assert.Equal(new OutputPart(gigabyte + 7, "after---", gigabyte + 15, gigabyte - 1), flood.Output.Read(8, 100, ended: true));
-        Assert.InRange(ProcessStat.Of(Gates.Shim("flood"))!.Value.Pages * Environment.SystemPageSize, 1, gigabyte / 4);
+        Assert.InRange(ProcessStat.Find(Gates.ShimPid("flood"))!.Value.Pages * Environment.SystemPageSize, 1, gigabyte / 4);
     }
 
     [Fact]
@@ -131,11 +131,11 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var first = await machine.StartAsync();
         var work = new ShellWork
         {
-            Command = $"read line; printf '%s: %s' $line \"${{S%|*}}\"; {Gates.Begin("job")}; {Gates.Wait("job")}; echo \"|${{S#*|}}\"; wc -c",
+            Command = $"read line; printf '%s: %s' $line \"${{S%|*}}\"; {Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo \"|${{S#*|}}\"; wc -c",
             Environment = ImmutableSortedDictionary<string, string>.Empty.Add("S", "${secret:token}"),
             Stdin = "token\n" + new string('x', 1_000_000),
         };
-        await first.Start(RunOf("job", work)).UntilOutputAsync("token: ");
+        await first.Start(CreateRun("job", work)).UntilOutputAsync("token: ");
         await first.CrashAsync();
         machine.WriteSecret("token", "the-rotated-value");
 
@@ -151,13 +151,13 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     {
         machine.Rules = machine.Rules with { Limits = AttemptLimits.None with { CpuTime = TimeSpan.FromSeconds(1) } };
         var first = await machine.StartAsync();
-        var late = RunOf("late", Gates.IgnoringSigterm("late"));
+        var late = CreateRun("late", Gates.IgnoringSigterm("late"));
         var lateOne = first.Start(late with { Attempt = late.Attempt with { Timeout = TimeSpan.FromSeconds(1), KillGrace = TimeSpan.FromSeconds(0.1) } });
-        var hoard = $"{Gates.Begin("greedy")}; {Gates.Wait("away")}; x=$(printf %12000000s); {Gates.Wait("never")}";
-        first.Start(RunOf("greedy", new ShellWork { Command = hoard, MemoryLimit = 8 << 20 }));
-        first.Start("busy", $"ulimit -c 0; {Gates.Begin("busy")}; {Gates.Wait("away")}; while :; do :; done");
+        var hoard = $"{Gates.RecordStartScript("greedy")}; {Gates.WaitScript("away")}; x=$(printf %12000000s); {Gates.WaitScript("never")}";
+        first.Start(CreateRun("greedy", new ShellWork { Command = hoard, MemoryLimit = 8 << 20 }));
+        first.Start("busy", $"ulimit -c 0; {Gates.RecordStartScript("busy")}; {Gates.WaitScript("away")}; while :; do :; done");
         await Gates.UntilBegunAsync("greedy", "busy");
-        await Until.TrueAsync("the third is ordered", () => first.Shims.Adoptable == 3 || lateOne.HasEnded);
+        await Until.TrueAsync("the third is ordered", () => first.Shims.AdoptableCount == 3 || lateOne.HasEnded);
         await first.CrashAsync();
         Gates.Open("away");
         await Gates.UntilEndedAsync("greedy", "busy");
@@ -165,7 +165,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var second = await machine.StartAsync();
 
         Assert.Equal((Outcome.TimedOut, "it ran longer than its timeout"), await second.Follow("late").ReasonAsync());
-        Assert.EndsWith("and its limit is 8MiB", (await second.Follow("greedy").EndAsync()).Reason, StringComparison.Ordinal);
+        Assert.EndsWith("and its limit is 8MiB", (await second.Follow("greedy").WaitForEndAsync()).Reason, StringComparison.Ordinal);
         Assert.Equal((Outcome.Failed, "killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time"), await second.Follow("busy").ReasonAsync());
     }
 
@@ -183,12 +183,12 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         var plain = second.Follow("plain");
         plain.Stop.Request(Outcome.Cancelled, "killed by grace");
         Assert.Equal((Outcome.Cancelled, "killed by grace"), await plain.ReasonAsync());
-        Assert.True(Gates.Runs("deaf"));
+        Assert.True(Gates.IsRunning("deaf"));
         deaf = second.Follow("deaf");
         deaf.Stop.Kill();
 
         Assert.Equal((Outcome.Cancelled, "killed by ada"), await deaf.ReasonAsync());
-        Assert.False(Gates.Runs("deaf") || Gates.Runs("plain"));
+        Assert.False(Gates.IsRunning("deaf") || Gates.IsRunning("plain"));
     }
 
     [Fact]
@@ -206,13 +206,13 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         // These options need code that the warm-up has not loaded.
         var rich = new ShellWork
         {
-            Command = $"{Gates.Begin("one")}; {Gates.Wait("one")}; (printf '\\200 '; cat) >&2", Stdin = "${secret:token}\n",
+            Command = $"{Gates.RecordStartScript("one")}; {Gates.WaitScript("one")}; (printf '\\200 '; cat) >&2", Stdin = "${secret:token}\n",
             OutputEncoding = "windows-1252", MarkStderr = true, MemoryLimit = 1 << 30,
         };
-        var one = RunOf("one", rich);
+        var one = CreateRun("one", rich);
         first.Start(one with { Attempt = one.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Gates.PathOf("copies"))] } });
         first.Start("stopped", Gates.Command("stopped"));
-        Assert.StartsWith("not started: ", (await first.Start("long", "true " + new string('x', 4_000_000)).EndAsync()).Reason, StringComparison.Ordinal);
+        Assert.StartsWith("not started: ", (await first.Start("long", "true " + new string('x', 4_000_000)).WaitForEndAsync()).Reason, StringComparison.Ordinal);
         await Gates.UntilBegunAsync("one", "stopped");
         await first.CrashAsync();
         machine.Program = program;
@@ -225,7 +225,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("three");
 
         string[] jobs = ["one", "two", "three"];
-        Assert.Equal(jobs.Select(Gates.Shim).Order(), machine.Shims.Running.Order());
+        Assert.Equal(jobs.Select(Gates.ShimPid).Order(), machine.Shims.Running.Order());
         var stopped = third.Follow("stopped");
         stopped.Stop.Request(Outcome.Cancelled, "killed by ada");
         foreach (var job in jobs) Gates.Open(job);
@@ -263,7 +263,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     {
         machine.Options = machine.Options with { Adopts = false };
         var first = await machine.StartAsync();
-        first.Start("job", $"{Gates.Begin("job")}; {Gates.Wait("job")}; seq 100000 && {Gates.Opens("printed")}");
+        first.Start("job", $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; seq 100000 && {Gates.OpenScript("printed")}");
         await Gates.UntilBegunAsync("job");
         await first.CrashAsync();
 
@@ -271,7 +271,7 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         Gates.Open("job");
 
         await Gates.UntilOpenAsync("printed");
-        await Gates.UntilGoneAsync(Gates.Shim("job"));
+        await Gates.UntilGoneAsync(Gates.ShimPid("job"));
         Assert.False(Directory.Exists(machine.Options.SocketFolder));
     }
 

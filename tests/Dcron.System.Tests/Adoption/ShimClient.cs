@@ -21,7 +21,7 @@ internal sealed class ShimClient : IBootClock
 
     public static readonly DateTimeOffset Due = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
 
-    private static readonly ConcurrentDictionary<string, DateTimeOffset> DueOfTest = [];
+    private static readonly ConcurrentDictionary<string, DateTimeOffset> DueTimeByTest = [];
 
     private readonly BootClock bootClock = new();
 
@@ -49,16 +49,16 @@ internal sealed class ShimClient : IBootClock
     long IBootClock.Milliseconds => bootClock.Milliseconds - (long)Lag.TotalMilliseconds;
 
     /// <summary>An adoptable attempt without timeout or fence. Its context is the job's name.</summary>
-    public static Run RunOf(string job, ShellWork work)
+    public static Run CreateRun(string job, ShellWork work)
     {
         // After a shim dies, its node searches the whole machine for attempts, so IDs must be unique per test.
-        var due = DueOfTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
+        var due = DueTimeByTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
         var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
         var attempt = new ArmedAttempt(id, Due, Trigger.Schedule, 1, work, null, TimeSpan.FromHours(1), HistoryPolicy.Default);
         return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System) { Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null) };
     }
 
-    public static Run RunOf(string job, string command) => RunOf(job, new ShellWork { Command = command });
+    public static Run CreateRun(string job, string command) => CreateRun(job, new ShellWork { Command = command });
 
     public async Task OpenAsync()
     {
@@ -66,21 +66,21 @@ internal sealed class ShimClient : IBootClock
         Adopted = Shims.TakeAdopted().ToDictionary(command => Encoding.UTF8.GetString(command.Context.Span));
     }
 
-    public FollowedCommand Start(string job, string command) => Start(RunOf(job, command));
+    public FollowedCommand Start(string job, string command) => Start(CreateRun(job, command));
 
     public FollowedCommand Start(Run run) => new(run, (its, stop) => Runners.RunAsync(its, stop).AsTask());
 
-    public FollowedCommand Follow(string job) => new(RunOf(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
+    public FollowedCommand Follow(string job) => new(CreateRun(job, "") with { Output = Adopted[job].Output }, Adopted[job].WaitAsync);
 
     /// <summary>Waits until the start requests have been sent. The shim may not have read them yet.</summary>
-    public Task UntilOrderedAsync(int commands) => Until.TrueAsync($"{commands} commands are ordered", () => Shims.Adoptable == commands);
+    public Task UntilSentAsync(int commands) => Until.TrueAsync($"{commands} commands are ordered", () => Shims.AdoptableCount == commands);
 
     /// <summary>Closes the connection, which a shim cannot distinguish from a crash.</summary>
     public Task CrashAsync() => Shims.DetachAsync().WaitAsync(Until.Patience, TimeProvider.System);
 
     public void Settle(params string[] jobs)
     {
-        foreach (var job in jobs) Shims.Settle(RunOf(job, "").Attempt.Id);
+        foreach (var job in jobs) Shims.Settle(CreateRun(job, "").Attempt.Id);
         Shims.ForgetSettled();
     }
 }

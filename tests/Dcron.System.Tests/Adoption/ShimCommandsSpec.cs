@@ -39,7 +39,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
             (new() { Command = "echo one; echo two >&2; echo three" }, "one\ntwo\nthree\n"),
         ];
 
-        var started = cases.Select((one, i) => node.Start(RunOf($"job-{i}", one.Work))).ToList();
+        var started = cases.Select((one, i) => node.Start(CreateRun($"job-{i}", one.Work))).ToList();
 
         foreach (var (command, one) in started.Zip(cases)) Assert.Equal((Outcome.Succeeded, 0, one.Output), await command.ResultAsync());
         Assert.Empty(node.Warnings);
@@ -51,11 +51,11 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
 
         Assert.Equal((Outcome.Failed, 3, ""), await node.Start("code", "exit 3").ResultAsync());
-        Assert.Equal((Outcome.Succeeded, 3, ""), await node.Start(RunOf("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] })).ResultAsync());
-        var signalled = await node.Start("signal", "kill -TERM $$").EndAsync();
+        Assert.Equal((Outcome.Succeeded, 3, ""), await node.Start(CreateRun("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] })).ResultAsync());
+        var signalled = await node.Start("signal", "kill -TERM $$").WaitForEndAsync();
         Assert.Equal((Outcome.Failed, null, "killed by SIGTERM"), (signalled.Outcome, signalled.ExitCode, signalled.Reason));
         // This error only shows when the shim tries to start the process.
-        var tooLong = await node.Start("long", "true " + new string('x', 4_000_000)).EndAsync();
+        var tooLong = await node.Start("long", "true " + new string('x', 4_000_000)).WaitForEndAsync();
         Assert.Equal((Outcome.Failed, null), (tooLong.Outcome, tooLong.ExitCode));
         Assert.Matches("^not started: .*longer than the system allows", tooLong.Reason);
         Assert.Equal((Outcome.Succeeded, 0, ""), await node.Start("next", "true").ResultAsync());
@@ -68,7 +68,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
         var work = new ShellWork { Command = "id -un; cat /dev/stdin > /dev/stdout", Stdin = "in\n", User = "daemon" };
 
-        Assert.Equal((Outcome.Succeeded, 0, "daemon\nin\n"), await node.Start(RunOf("user", work)).ResultAsync());
+        Assert.Equal((Outcome.Succeeded, 0, "daemon\nin\n"), await node.Start(CreateRun("user", work)).ResultAsync());
     }
 
     [Fact]
@@ -94,7 +94,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         machine.WriteSecret("pin", "12");
         var node = await machine.StartAsync();
 
-        var (_, _, output) = await node.Start(RunOf("short", new ShellWork { Command = "cat", Stdin = "${secret:pin}" })).ResultAsync();
+        var (_, _, output) = await node.Start(CreateRun("short", new ShellWork { Command = "cat", Stdin = "${secret:pin}" })).ResultAsync();
 
         Assert.Matches(@"\A12\n\[the secret 'pin' has fewer than \d+ characters, and is not masked\]\n\z", output);
     }
@@ -107,7 +107,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
 
         var descriptors = node.Start("descriptors", "ls /proc/$$/fd; true");
-        var signals = node.Start(RunOf("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] }));
+        var signals = node.Start(CreateRun("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] }));
 
         Assert.Equal((Outcome.Succeeded, 0, "0\n1\n2\n"), await descriptors.ResultAsync());
         // Ignore the two signals above 31 that glibc reserves.
@@ -126,14 +126,14 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         foreach (var signal in new[] { sigHup, Unix.Current.SigUsr1, Unix.Current.SigUsr2, LibC.SigTerm }) Gates.Signal(shim, signal);
         Gates.Open("job");
 
-        Assert.Equal((shim, shim), (Gates.Shim("job"), ProcessStat.Of(shim)?.Session));
+        Assert.Equal((shim, shim), (Gates.ShimPid("job"), ProcessStat.Find(shim)?.Session));
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
     }
 
     [Fact]
     public async Task A_shim_refuses_to_run_without_a_node()
     {
-        var run = await ProgramRun.OfDcrondAsync("shim");
+        var run = await ProgramRun.RunDcrondAsync("shim");
 
         Assert.Equal((int)NodeExitCode.Usage, run.ExitCode);
         Assert.Contains("cannot be run directly", run.Error, StringComparison.Ordinal);

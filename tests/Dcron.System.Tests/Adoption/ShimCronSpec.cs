@@ -26,7 +26,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
             session required pam_exec.so type=close_session /usr/bin/touch {Gates.PathOf("closed")}
 
             """);
-        File.WriteAllText(Gates.PathOf("sendmail"), $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.Opens("mailed")}\n");
+        File.WriteAllText(Gates.PathOf("sendmail"), $"#!/bin/sh\ncat >'{Gates.PathOf("mail")}' && {Gates.OpenScript("mailed")}\n");
         File.SetUnixFileMode(Gates.PathOf("sendmail"), UnixFileMode.UserRead | UnixFileMode.UserExecute);
 
         // The wrapper's PATH may not contain dotnet.
@@ -41,7 +41,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
     public async Task Mails_the_output_and_closes_the_PAM_session_while_the_node_is_down()
     {
         var first = await machine.StartAsync();
-        first.Start(LineOf($"ulimit -Hv; {Gates.Command("job", exitCode: 3)}"));
+        first.Start(CreateCronRun($"ulimit -Hv; {Gates.Command("job", exitCode: 3)}"));
         await Gates.UntilBegunAsync("job");
         await first.CrashAsync();
 
@@ -50,7 +50,7 @@ public sealed class ShimCronSpec : IAsyncDisposable
         await Gates.UntilOpenAsync("mailed");
         await Gates.UntilOpenAsync("closed");
         Assert.EndsWith("\n\n65536\nbefore\nafter\n", await File.ReadAllTextAsync(Gates.PathOf("mail")), StringComparison.Ordinal);
-        var end = await (await machine.StartAsync()).Follow("job").EndAsync();
+        var end = await (await machine.StartAsync()).Follow("job").WaitForEndAsync();
         Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
     }
 
@@ -58,13 +58,13 @@ public sealed class ShimCronSpec : IAsyncDisposable
     public async Task A_timeout_while_mailing_the_output_does_not_change_the_outcome()
     {
         await File.WriteAllTextAsync(Gates.PathOf("sendmail"), $"#!/bin/sh\n{Gates.Command("sendmail")}\n");
-        var command = (await machine.StartAsync()).Start(LineOf("echo full; exit 3"));
+        var command = (await machine.StartAsync()).Start(CreateCronRun("echo full; exit 3"));
         await Gates.UntilBegunAsync("sendmail");
 
         command.Stop.TimeOut();
         Gates.Open("sendmail");
 
-        var end = command.Stop.Explain(await command.EndAsync());
+        var end = command.Stop.ApplyStopReason(await command.WaitForEndAsync());
         Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
     }
 
@@ -72,19 +72,19 @@ public sealed class ShimCronSpec : IAsyncDisposable
     public async Task Kills_the_orphan_of_a_killed_shim_and_closes_its_PAM_session()
     {
         var node = await machine.StartAsync();
-        var run = LineOf(Gates.IgnoringSigterm("job"));
+        var run = CreateCronRun(Gates.IgnoringSigterm("job"));
         var command = node.Start(run);
         await Gates.UntilBegunAsync("job");
-        Assert.Equal(Gates.Pid("job"), new UnnotedWork().Find(run.Attempt.Id)?.Pid);
+        Assert.Equal(Gates.Pid("job"), new UnrecordedProcessFinder().Find(run.Attempt.Id)?.Pid);
 
         Gates.Signal(node.Shims.OwnPid!.Value, LibC.SigKill);
 
-        Assert.Equal(Outcome.Lost, (await command.EndAsync()).Outcome);
+        Assert.Equal(Outcome.Lost, (await command.WaitForEndAsync()).Outcome);
         await Gates.UntilEndedAsync("job");
         await Gates.UntilOpenAsync("closed");
     }
 
-    private Run LineOf(string command) => ShimClient.RunOf("job", new ShellWork { Command = command, User = "root", Pam = true }) with
+    private Run CreateCronRun(string command) => ShimClient.CreateRun("job", new ShellWork { Command = command, User = "root", Pam = true }) with
     {
         Cron = new CronLaunch { Sendmail = Gates.PathOf("sendmail") },
     };

@@ -23,13 +23,13 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var command = node.Start("job", Gates.IgnoringSigterm("job"));
         await Gates.UntilBegunAsync("job");
 
-        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+        Gates.Signal(Gates.ShimPid("job"), LibC.SigKill);
 
         Assert.Equal(LostWithShim, await command.ReasonAsync());
         await Gates.UntilEndedAsync("job");
         Assert.Equal((Outcome.Succeeded, 0, "again\n"), await node.Start("next", "echo again").ResultAsync());
         await Until.TrueAsync("a warning", () => !node.Warnings.IsEmpty);
-        Assert.StartsWith($"The shim (process {Gates.Shim("job")}) has ended: killed by SIGKILL.", Assert.Single(node.Warnings), StringComparison.Ordinal);
+        Assert.StartsWith($"The shim (process {Gates.ShimPid("job")}) has ended: killed by SIGKILL.", Assert.Single(node.Warnings), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -40,10 +40,10 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await Gates.UntilBegunAsync("job");
         Assert.Null(node.Shims.Problem);
 
-        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+        Gates.Signal(Gates.ShimPid("job"), LibC.SigKill);
         await Gates.UntilEndedAsync("job");
         await Until.TrueAsync("a warning", () => !node.Warnings.IsEmpty);
-        Assert.Equal(Outcome.Succeeded, (await node.Start("next", "true").EndAsync()).Outcome);
+        Assert.Equal(Outcome.Succeeded, (await node.Start("next", "true").WaitForEndAsync()).Outcome);
 
         node.Clock.Advance(TimeSpan.FromMinutes(59));
         Assert.Matches(@"^The shim died at \S+Z \(killed by SIGKILL\)", node.Shims.Problem);
@@ -54,35 +54,35 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     [Fact]
     public async Task A_frozen_shim_gets_no_new_commands_and_is_killed_after_a_minute()
     {
-        var (node, command) = await FreezeUnderCommandAsync();
+        var (node, command) = await FreezeShimDuringCommandAsync();
 
         await AdvanceUntilAsync(node, TimeSpan.FromSeconds(ShimConnection.MaxUnanswered / 4), () => command.HasEnded);
 
         Assert.Equal(LostWithShim, await command.ReasonAsync());
         await Gates.UntilEndedAsync("job");
-        await Gates.UntilGoneAsync(Gates.Shim("job"));
+        await Gates.UntilGoneAsync(Gates.ShimPid("job"));
     }
 
     [Fact]
     public async Task A_recovered_shim_finishes_its_commands_starts_no_others_and_exits()
     {
-        var (node, command) = await FreezeUnderCommandAsync();
+        var (node, command) = await FreezeShimDuringCommandAsync();
 
-        Gates.Signal(Gates.Shim("job"), Unix.Current.SigCont);
+        Gates.Signal(Gates.ShimPid("job"), Unix.Current.SigCont);
         Gates.Open("job");
 
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
         node.Settle("job");
-        await Gates.UntilGoneAsync(Gates.Shim("job"));
-        Assert.Equal(1, Gates.Starts("next"));
+        await Gates.UntilGoneAsync(Gates.ShimPid("job"));
+        Assert.Equal(1, Gates.CountStarts("next"));
     }
 
     [Fact]
     public async Task A_restarted_node_kills_a_frozen_shim_after_the_attach_timeout()
     {
-        await CrashUnderCommandAsync();
-        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
-        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Of(Gates.Shim("job"))?.State == "T");
+        await CrashNodeDuringCommandAsync();
+        Gates.Signal(Gates.ShimPid("job"), Unix.Current.SigStop);
+        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Find(Gates.ShimPid("job"))?.State == "T");
         var second = machine.NewClient();
 
         var opening = second.OpenAsync();
@@ -90,19 +90,19 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         await opening;
 
         Assert.Empty(second.Adopted);
-        Assert.Contains($"(process {Gates.Shim("job")}) does not respond", Assert.Single(second.Warnings), StringComparison.Ordinal);
-        await Gates.UntilGoneAsync(Gates.Shim("job"));
-        Assert.Equal(Outcome.Succeeded, (await second.Start("next", "true").EndAsync()).Outcome);
+        Assert.Contains($"(process {Gates.ShimPid("job")}) does not respond", Assert.Single(second.Warnings), StringComparison.Ordinal);
+        await Gates.UntilGoneAsync(Gates.ShimPid("job"));
+        Assert.Equal(Outcome.Succeeded, (await second.Start("next", "true").WaitForEndAsync()).Outcome);
         Assert.Single(machine.Sockets);
     }
 
     [Fact]
     public async Task A_restarted_node_removes_the_socket_of_a_dead_shim()
     {
-        await CrashUnderCommandAsync();
+        await CrashNodeDuringCommandAsync();
         var stale = Assert.Single(machine.Sockets);
-        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
-        await Until.TrueAsync("the shim is collected", () => ProcessStat.Of(Gates.Shim("job")) is null);
+        Gates.Signal(Gates.ShimPid("job"), LibC.SigKill);
+        await Until.TrueAsync("the shim is collected", () => ProcessStat.Find(Gates.ShimPid("job")) is null);
 
         var second = await machine.StartAsync();
 
@@ -114,7 +114,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     [Fact]
     public async Task Terminating_a_detached_shim_stops_it_and_its_commands()
     {
-        await CrashUnderCommandAsync();
+        await CrashNodeDuringCommandAsync();
 
         Shims.TerminateAll(machine.Options.SocketFolder!);
 
@@ -126,7 +126,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     [Fact]
     public async Task A_released_shim_exits_after_its_commands_finish()
     {
-        await CrashUnderCommandAsync();
+        await CrashNodeDuringCommandAsync();
 
         Assert.Equal(1, Shims.ReleaseAll(machine.Options.SocketFolder!));
         Gates.Open("job");
@@ -142,11 +142,11 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var command = node.Start("job", Gates.Command("job"));
         await Gates.UntilBegunAsync("job");
 
-        Gates.Signal(Gates.Shim("job"), LibC.SigTerm);
+        Gates.Signal(Gates.ShimPid("job"), LibC.SigTerm);
 
         await node.Start("next", Gates.Command("next")).UntilOutputAsync("before\n");
         await Gates.UntilBegunAsync("next");
-        Assert.Equal(Gates.Shim("job"), Gates.Shim("next"));
+        Assert.Equal(Gates.ShimPid("job"), Gates.ShimPid("next"));
         Gates.Open("job");
         Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
         Assert.Empty(node.Warnings);
@@ -155,7 +155,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     [Fact]
     public async Task A_shim_whose_directory_is_deleted_exits_after_its_commands_finish()
     {
-        await CrashUnderCommandAsync($"{Gates.Begin("job")}; {Gates.Wait("job")}; echo late && {Gates.Opens("finished")}");
+        await CrashNodeDuringCommandAsync($"{Gates.RecordStartScript("job")}; {Gates.WaitScript("job")}; echo late && {Gates.OpenScript("finished")}");
 
         Directory.Delete(machine.Options.SocketFolder!, recursive: true);
         Gates.Open("job");
@@ -173,11 +173,11 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var command = node.Start("job", Gates.Command("job"));
         await Gates.UntilBegunAsync("job");
 
-        Assert.Equal(0, node.Shims.Adoptable);
+        Assert.Equal(0, node.Shims.AdoptableCount);
         Assert.Matches("cannot listen in .*Commands cannot be adopted", Assert.Single(node.Warnings));
         Assert.Equal(node.Warnings.Single(), node.Shims.Problem);
         Gates.Open("job");
-        Assert.Equal(Outcome.Succeeded, (await command.EndAsync()).Outcome);
+        Assert.Equal(Outcome.Succeeded, (await command.WaitForEndAsync()).Outcome);
     }
 
     [Fact]
@@ -188,21 +188,21 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var node = machine.NewClient();
         await node.OpenAsync();
 
-        var (outcome, reason) = await node.Start("early", Gates.Begin("early")).ReasonAsync();
+        var (outcome, reason) = await node.Start("early", Gates.RecordStartScript("early")).ReasonAsync();
 
         Assert.Equal((Outcome.Failed, "not started: node n1 cannot start its shim: '/usr/bin/env' failed: The runtime is missing"), (outcome, reason));
         Assert.Contains(node.Warnings, warning => warning.StartsWith("Cannot start the shim", StringComparison.Ordinal));
         Assert.StartsWith("Cannot start the shim", node.Shims.Problem, StringComparison.Ordinal);
         Gates.Open("repaired");
-        Assert.Equal(Outcome.Succeeded, (await node.Start("later", "true").EndAsync()).Outcome);
-        Assert.Equal(0, Gates.Starts("early"));
+        Assert.Equal(Outcome.Succeeded, (await node.Start("later", "true").WaitForEndAsync()).Outcome);
+        Assert.Equal(0, Gates.CountStarts("early"));
         Assert.Null(node.Shims.Problem);
     }
 
     [Fact]
     public async Task A_shim_that_hangs_at_startup_is_killed_and_delays_no_stop_request()
     {
-        machine.Program = ["sh", "-c", $"{Gates.Begin("hung")}; {Gates.Wait("never")}"];
+        machine.Program = ["sh", "-c", $"{Gates.RecordStartScript("hung")}; {Gates.WaitScript("never")}"];
         var node = machine.NewClient();
         await node.OpenAsync();
         var (stopped, waiting) = (node.Start("stopped", "true"), node.Start("waiting", "true"));
@@ -212,7 +212,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         Assert.Equal((Outcome.Failed, "stopped before it was started"), await stopped.ReasonAsync());
         await AdvanceUntilAsync(node, machine.Options.AttachTimeout, () => waiting.HasEnded);
 
-        Assert.Contains("it did not respond", (await waiting.EndAsync()).Reason, StringComparison.Ordinal);
+        Assert.Contains("it did not respond", (await waiting.WaitForEndAsync()).Reason, StringComparison.Ordinal);
         await Gates.UntilEndedAsync("hung");
     }
 
@@ -222,22 +222,22 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         var node = await machine.StartAsync();
         await node.CrashAsync();
 
-        Assert.Equal((Outcome.Lost, CutOff.Reason(ShimClient.Node)), await node.Start("job", Gates.Begin("job")).ReasonAsync());
-        Assert.Equal(0, Gates.Starts("job"));
+        Assert.Equal((Outcome.Lost, CutOff.FormatReason(ShimClient.Node)), await node.Start("job", Gates.RecordStartScript("job")).ReasonAsync());
+        Assert.Equal(0, Gates.CountStarts("job"));
     }
 
     [Fact]
     public async Task A_command_that_floods_its_output_does_not_block_other_output()
     {
         var node = await machine.StartAsync();
-        var flood = node.Start("flood", $"{Gates.Begin("flood")}; exec yes");
+        var flood = node.Start("flood", $"{Gates.RecordStartScript("flood")}; exec yes");
         await Gates.UntilBegunAsync("flood");
 
         await node.Start("quiet", Gates.Command("quiet")).UntilOutputAsync("before\n");
 
         Assert.False(flood.HasEnded);
         flood.Stop.Request(Outcome.Cancelled, "enough");
-        await flood.EndAsync();
+        await flood.WaitForEndAsync();
     }
 
     [Fact]
@@ -247,38 +247,38 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         machine.Program = ["/usr/bin/prlimit", "--nofile=300", .. machine.Program];
 
         var node = await machine.StartAsync();
-        await node.Start("job", "true").EndAsync();
+        await node.Start("job", "true").WaitForEndAsync();
 
         Assert.Equal(300, node.Runners.MeasureOpenFiles(1000)?.Limit);
     }
 
-    private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> holds) => Until.TrueAsync("the node gives up", () =>
+    private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> condition) => Until.TrueAsync("the node gives up", () =>
     {
         node.Clock.Advance(step);
-        return holds();
+        return condition();
     });
 
     /// <summary>Also runs the command <c>next</c>, which is requested after the shim froze.</summary>
-    private async Task<(ShimClient Node, FollowedCommand Command)> FreezeUnderCommandAsync()
+    private async Task<(ShimClient Node, FollowedCommand Command)> FreezeShimDuringCommandAsync()
     {
         var node = await machine.StartAsync();
         var command = node.Start("job", Gates.Command("job"));
         await command.UntilOutputAsync("before\n");
         await Gates.UntilBegunAsync("job");
-        Gates.Signal(Gates.Shim("job"), Unix.Current.SigStop);
-        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Of(Gates.Shim("job"))?.State == "T");
+        Gates.Signal(Gates.ShimPid("job"), Unix.Current.SigStop);
+        await Until.TrueAsync("the shim is frozen", () => ProcessStat.Find(Gates.ShimPid("job"))?.State == "T");
         node.Clock.Advance(TimeSpan.FromSeconds(ShimConnection.MaxUnansweredBeforeStart + 1));
 
-        var next = node.Start("next", Gates.Begin("next"));
+        var next = node.Start("next", Gates.RecordStartScript("next"));
 
-        Assert.Equal(Outcome.Succeeded, (await next.EndAsync()).Outcome);
-        Assert.NotEqual(Gates.Shim("job"), Gates.Shim("next"));
-        Assert.Contains($"(process {Gates.Shim("job")}) does not respond", Assert.Single(node.Warnings), StringComparison.Ordinal);
+        Assert.Equal(Outcome.Succeeded, (await next.WaitForEndAsync()).Outcome);
+        Assert.NotEqual(Gates.ShimPid("job"), Gates.ShimPid("next"));
+        Assert.Contains($"(process {Gates.ShimPid("job")}) does not respond", Assert.Single(node.Warnings), StringComparison.Ordinal);
         node.Shims.ForgetSettled();
         return (node, command);
     }
 
-    private async Task CrashUnderCommandAsync(string? command = null)
+    private async Task CrashNodeDuringCommandAsync(string? command = null)
     {
         var node = await machine.StartAsync();
         node.Start("job", command ?? Gates.Command("job"));

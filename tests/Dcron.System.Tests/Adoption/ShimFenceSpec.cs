@@ -29,9 +29,9 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     [Fact]
     public async Task Fences_only_commands_that_forbid_overlap_and_ignores_their_kill_grace()
     {
-        var first = await StartWithOldOrdersAsync();
-        first.Start(Exclusive("polite", Gates.Command("polite")));
-        first.Start(Exclusive("deaf", Gates.IgnoringSigterm("deaf")));
+        var first = await StartWithBackdatedMessagesAsync();
+        first.Start(CreateExclusiveRun("polite", Gates.Command("polite")));
+        first.Start(CreateExclusiveRun("deaf", Gates.IgnoringSigterm("deaf")));
         first.Start("free", Gates.Command("free"));
         await Gates.UntilBegunAsync("polite", "deaf", "free");
 
@@ -48,20 +48,20 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     [Fact]
     public async Task Does_not_fence_a_command_while_its_original_node_is_attached()
     {
-        var node = await StartWithOldOrdersAsync();
-        var command = node.Start(Exclusive("job", PrintsBetweenGates()));
+        var node = await StartWithBackdatedMessagesAsync();
+        var command = node.Start(CreateExclusiveRun("job", CommandPrintingBetweenGates()));
         await Gates.UntilBegunAsync("job");
 
         node.Shims.Confirm();
 
-        await SurvivesAsync(command);
+        await AssertSurvivesAsync(command);
     }
 
     [Fact]
     public async Task A_restarted_node_that_reaches_no_scheduler_does_not_prevent_fencing()
     {
-        var first = await StartWithOldOrdersAsync();
-        first.Start(Exclusive("job", Gates.Command("job")));
+        var first = await StartWithBackdatedMessagesAsync();
+        first.Start(CreateExclusiveRun("job", Gates.Command("job")));
         await Gates.UntilBegunAsync("job");
         await CrashLongAgoAsync(first, TimeSpan.FromMilliseconds(new Fence((long)Grace.TotalMilliseconds).TerminateAfter) - TimeSpan.FromSeconds(2));
 
@@ -77,9 +77,9 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     [Fact]
     public async Task A_restarted_and_confirmed_node_prevents_fencing_until_it_crashes_too()
     {
-        var first = await StartWithOldOrdersAsync();
-        first.Start(Exclusive("job", PrintsBetweenGates()));
-        first.Start(Exclusive("longer", Gates.Command("longer")));
+        var first = await StartWithBackdatedMessagesAsync();
+        first.Start(CreateExclusiveRun("job", CommandPrintingBetweenGates()));
+        first.Start(CreateExclusiveRun("longer", Gates.Command("longer")));
         await Gates.UntilBegunAsync("job", "longer");
         await first.CrashAsync();
         var second = await machine.StartAsync();
@@ -87,8 +87,8 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         second.Lag = Grace;
         second.Shims.Confirm();
 
-        await SurvivesAsync(second.Follow("job"));
-        Assert.True(Gates.Runs("longer"));
+        await AssertSurvivesAsync(second.Follow("job"));
+        Assert.True(Gates.IsRunning("longer"));
         await second.CrashAsync();
         await Gates.UntilEndedAsync("longer");
     }
@@ -97,23 +97,23 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     public async Task A_shim_frozen_beyond_the_return_grace_does_not_start_pending_commands()
     {
         var first = await machine.StartAsync();
-        await first.Start("probe", Gates.Begin("probe")).EndAsync();
-        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigStop);
+        await first.Start("probe", Gates.RecordStartScript("probe")).WaitForEndAsync();
+        Gates.Signal(Gates.ShimPid("probe"), Unix.Current.SigStop);
         first.Lag = Grace;
-        first.Start(Exclusive("job", Gates.Command("job")));
-        await first.UntilOrderedAsync(1);
+        first.Start(CreateExclusiveRun("job", Gates.Command("job")));
+        await first.UntilSentAsync(1);
         var crashed = first.CrashAsync();
 
-        Gates.Signal(Gates.Shim("probe"), Unix.Current.SigCont);
+        Gates.Signal(Gates.ShimPid("probe"), Unix.Current.SigCont);
         await crashed;
 
         Assert.Equal(Fenced, await (await machine.StartAsync()).Follow("job").ReasonAsync());
-        Assert.Equal(0, Gates.Starts("job"));
+        Assert.Equal(0, Gates.CountStarts("job"));
     }
 
-    private static Run Exclusive(string job, string command)
+    private static Run CreateExclusiveRun(string job, string command)
     {
-        var run = RunOf(job, command);
+        var run = CreateRun(job, command);
         return run with { Handover = run.Handover! with { Fence = Grace } };
     }
 
@@ -125,7 +125,7 @@ public sealed class ShimFenceSpec : IAsyncDisposable
     }
 
     // The node confirms with the current time first, so the shim still starts its backdated commands.
-    private async Task<ShimClient> StartWithOldOrdersAsync()
+    private async Task<ShimClient> StartWithBackdatedMessagesAsync()
     {
         var node = await machine.StartAsync();
         node.Shims.Confirm();
@@ -133,14 +133,14 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         return node;
     }
 
-    private string PrintsBetweenGates() => $"{Gates.Begin("job")}; {Gates.Wait("print")}; echo alive; {Gates.Wait("job")}";
+    private string CommandPrintingBetweenGates() => $"{Gates.RecordStartScript("job")}; {Gates.WaitScript("print")}; echo alive; {Gates.WaitScript("job")}";
 
     // The shim sends the output of a running command right after it has checked the fence.
-    private async Task SurvivesAsync(FollowedCommand command)
+    private async Task AssertSurvivesAsync(FollowedCommand command)
     {
         Gates.Open("print");
         await command.UntilOutputAsync("alive\n");
         Gates.Open("job");
-        Assert.Equal(Outcome.Succeeded, (await command.EndAsync()).Outcome);
+        Assert.Equal(Outcome.Succeeded, (await command.WaitForEndAsync()).Outcome);
     }
 }

@@ -41,7 +41,7 @@ internal sealed class ShimMachine : IAsyncDisposable
         {
             Program = ["/usr/bin/env", $"{TestShims.Variable}={Shims.Value}", .. Program], Owner = new Incarnation(clients.Count + 1),
         };
-        clients.Add(new ShimClient(options, NodeRules.Of(Rules, _ => null, _ => { })));
+        clients.Add(new ShimClient(options, NodeRules.Create(Rules, _ => null, _ => { })));
         return clients[^1];
     }
 
@@ -50,7 +50,7 @@ internal sealed class ShimMachine : IAsyncDisposable
     {
         var client = NewClient();
         await client.OpenAsync();
-        await client.Start(ShimClient.RunOf("probe", "true") with { Handover = null }).EndAsync();
+        await client.Start(ShimClient.CreateRun("probe", "true") with { Handover = null }).WaitForEndAsync();
         return client;
     }
 

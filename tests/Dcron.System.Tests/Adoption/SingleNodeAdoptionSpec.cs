@@ -26,15 +26,15 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(data, "secrets")).FullName, "token"), Secret);
         var ports = FreePorts.Next(2);
         File.WriteAllText(Path.Combine(data, "node.conf"), $$"""
-            include {{JsonSerializer.Serialize(TestNode.Conf("single.conf"))}}
+            include {{JsonSerializer.Serialize(TestNode.ConfigPath("single.conf"))}}
             akka.remote.dot-netty.tcp.port = {{ports[0]}}
             dcron.http.port = {{ports[1]}}
             dcron.data-dir = {{JsonSerializer.Serialize(data)}}
             dcron.node { name = only, drain-timeout = 30m }
             dcron.executor { orphans = adopt, return-grace = 30m, output-limit = 4KiB }
             """);
-        node = TestNode.StartAsSetUp("only", data, new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[1]}") }, "setsid");
-        jobs = JobDriver.Of(() => node, () => node.Log);
+        node = TestNode.StartFromNodeConf("only", data, new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[1]}") }, "setsid");
+        jobs = JobDriver.ForNode(() => node, () => node.Log);
     }
 
     [Fact]
@@ -47,17 +47,17 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         gates.Open("gap");
         await gates.UntilEndedAsync("fails", "flaky", "upstream");
         await gates.UntilOpenAsync("copied.printed");
-        await Until.TrueAsync("the timeout has struck", () => gates.Starts("late") == 0 || !gates.Runs("late"));
+        await Until.TrueAsync("the timeout has struck", () => gates.CountStarts("late") == 0 || !gates.IsRunning("late"));
         var returnedAt = TimeProvider.System.Now();
-        await StartAgainAsync();
+        await RestartNodeAsync();
 
-        await CheckWhatEndedInTheGapAsync(returnedAt);
-        await CheckWhatRanOnAsync();
+        await AssertResultsFromDowntimeAsync(returnedAt);
+        await AssertStillRunningJobsAsync();
         await RestartBySigusr2Async();
         await CrashWithoutStartLedgerAsync();
 
         string[] once = ["fails", "flaky", "upstream", "downstream", "watched", "killed", "doomed", "copied", "restarted", "unrecorded"];
-        Assert.All(once, job => Assert.Equal(1, gates.Starts(job)));
+        Assert.All(once, job => Assert.Equal(1, gates.CountStarts(job)));
         Assert.Equal(Path.Combine(data, "secrets", "token") + "\n", await new Command("grep", "-rlF", Secret[..13], gates.Folder).OutputAsync());
     }
 
@@ -73,19 +73,19 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await jobs.RunAsync("fails", gates.Command("fails", exitCode: 3, gate: "gap"));
         await jobs.RunAsync("flaky", $"[ $DCRON_ATTEMPT = 1 ] || exec echo retried; {gates.Command("flaky", exitCode: 4, gate: "gap")}", retried);
         await jobs.ApplyAsync("upstream", gates.Command("upstream", gate: "gap"));
-        await jobs.ApplyAsync("downstream", gates.Begin("downstream"), new { after = new { jobs = (string[])["upstream"] } });
+        await jobs.ApplyAsync("downstream", gates.RecordStartScript("downstream"), new { after = new { jobs = (string[])["upstream"] } });
         await jobs.RunAgainAsync("upstream", "upstream");
-        await jobs.RunAsync("watched", $"echo before; {gates.Begin("watched")}; {gates.Wait("gap")}; echo meanwhile; {gates.Wait("watched")}; echo after");
+        await jobs.RunAsync("watched", $"echo before; {gates.RecordStartScript("watched")}; {gates.WaitScript("gap")}; echo meanwhile; {gates.WaitScript("watched")}; echo after");
         await jobs.RunAsync("killed", gates.Command("killed"), retried);
         await jobs.RunAsync("doomed", gates.Command("doomed"));
         var locked = gates.PathOf("lock");
-        var alone = $"mkdir {locked} && {gates.Begin("queued")} && {gates.Wait("queued")} && rmdir {locked} && echo alone";
+        var alone = $"mkdir {locked} && {gates.RecordStartScript("queued")} && {gates.WaitScript("queued")} && rmdir {locked} && echo alone";
         await jobs.RunAsync("queued", alone, new { overlap = "queue" });
         await jobs.RunAgainAsync("queued", "queued-next");
         await jobs.RunAsync(
             "copied",
-            $"printf %s ${{S%-*}}; {gates.Begin("copied")}; {gates.Wait("gap")}; echo -${{S##*-}}; seq {Lines}; {gates.Opens("copied.printed")}; "
-                + $"{gates.Wait("copied")}; echo $S",
+            $"printf %s ${{S%-*}}; {gates.RecordStartScript("copied")}; {gates.WaitScript("gap")}; echo -${{S##*-}}; seq {Lines}; {gates.OpenScript("copied.printed")}; "
+                + $"{gates.WaitScript("copied")}; echo $S",
             new { work = new { environment = new { S = "${secret:token}" } }, copyOutput = new[] { new { to = "file", folder = gates.PathOf("copies") } } });
         await gates.UntilBegunAsync("fails", "flaky", "upstream", "watched", "killed", "doomed", "queued", "copied");
         await UntilLiveOutputAsync(offset: 0, "before\n");
@@ -93,31 +93,31 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await jobs.UntilStartedAsync("late");
     }
 
-    private async Task CheckWhatEndedInTheGapAsync(DateTimeOffset returnedAt)
+    private async Task AssertResultsFromDowntimeAsync(DateTimeOffset returnedAt)
     {
-        await jobs.EndsWithAsync("fails", "Failed 3 before\nafter\n");
-        var attempt = (await jobs.ExecutionAsync("fails"))["attempts"]![0]!;
+        await jobs.AssertAttemptsAsync("fails", "Failed 3 before\nafter\n");
+        var attempt = (await jobs.GetExecutionAsync("fails"))["attempts"]![0]!;
         var openedAt = new DateTimeOffset(File.GetLastWriteTimeUtc(gates.PathOf("gap")));
         Assert.InRange((DateTimeOffset)attempt["finishedAt"]!, openedAt.AddMilliseconds(-1), returnedAt);
-        await jobs.EndsWithAsync("flaky", "Failed 4 before\nafter\n", "Succeeded 0 retried\n");
-        await jobs.EndsWithAsync("upstream", "Succeeded 0 before\nafter\n");
+        await jobs.AssertAttemptsAsync("flaky", "Failed 4 before\nafter\n", "Succeeded 0 retried\n");
+        await jobs.AssertAttemptsAsync("upstream", "Succeeded 0 before\nafter\n");
         await gates.UntilBegunAsync("downstream");
-        Assert.Equal("TimedOut", $"{(await jobs.EndOfAsync("late"))["outcome"]}");
+        Assert.Equal("TimedOut", $"{(await jobs.UntilEndedAsync("late"))["outcome"]}");
     }
 
-    private async Task CheckWhatRanOnAsync()
+    private async Task AssertStillRunningJobsAsync()
     {
         await UntilLiveOutputAsync(offset: "before\n".Length, "meanwhile\n");
-        await jobs.DcronAsync($"execution kill {jobs.IdOf("killed")}");
-        await jobs.EndsWithAsync("killed", "Cancelled  before\n");
-        Assert.Equal(1, gates.Starts("queued"));
+        await jobs.DcronAsync($"execution kill {jobs.GetExecutionId("killed")}");
+        await jobs.AssertAttemptsAsync("killed", "Cancelled  before\n");
+        Assert.Equal(1, gates.CountStarts("queued"));
 
         foreach (var gate in (string[])["watched", "queued", "copied"]) gates.Open(gate);
 
-        await jobs.EndsWithAsync("watched", "Succeeded 0 before\nmeanwhile\nafter\n");
-        await jobs.EndsWithAsync("queued", "Succeeded 0 alone\n");
-        await jobs.EndsWithAsync("queued-next", "Succeeded 0 alone\n");
-        Assert.Equal("Succeeded", $"{(await jobs.EndOfAsync("copied"))["outcome"]}");
+        await jobs.AssertAttemptsAsync("watched", "Succeeded 0 before\nmeanwhile\nafter\n");
+        await jobs.AssertAttemptsAsync("queued", "Succeeded 0 alone\n");
+        await jobs.AssertAttemptsAsync("queued-next", "Succeeded 0 alone\n");
+        Assert.Equal("Succeeded", $"{(await jobs.UntilEndedAsync("copied"))["outcome"]}");
         var kept = await jobs.UntilAttemptAsync("copied", "has its output", attempt => attempt["output"] is not null);
         Assert.Matches(@"(?s)\A\*\*\*\n1\n.{4000,4200}\n\*\*\*\n\z", $"{kept["output"]}");
         var numbers = string.Concat(Enumerable.Range(1, Lines).Select(number => number.ToString(CultureInfo.InvariantCulture) + "\n"));
@@ -130,21 +130,21 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
         await jobs.RunAsync("restarted", gates.Command("restarted", exitCode: 5));
         await jobs.RunAsync("unrecorded", gates.Command("unrecorded"));
         await jobs.RunAsync("daemon", gates.LeavingDaemon("daemon"));
-        await jobs.EndOfAsync("daemon");
+        await jobs.UntilEndedAsync("daemon");
         await gates.UntilBegunAsync("restarted", "unrecorded");
 
         await node.SignalAsync("USR2");
         Assert.Equal(0, await node.ExitCodeAsync());
-        Assert.True(gates.Runs("doomed") && gates.Runs("restarted"), node.Log);
-        Gates.Signal(gates.Shim("doomed"), LibC.SigKill);
-        await StartAgainAsync();
+        Assert.True(gates.IsRunning("doomed") && gates.IsRunning("restarted"), node.Log);
+        Gates.Signal(gates.ShimPid("doomed"), LibC.SigKill);
+        await RestartNodeAsync();
         gates.Open("restarted");
         gates.Open("daemon");
 
-        await jobs.EndsWithAsync("restarted", "Failed 5 before\nafter\n");
+        await jobs.AssertAttemptsAsync("restarted", "Failed 5 before\nafter\n");
         await gates.UntilOpenAsync("daemon.wrote");
-        Assert.Equal("Lost", $"{(await jobs.EndOfAsync("doomed"))["outcome"]}");
-        Assert.False(gates.Runs("doomed"));
+        Assert.Equal("Lost", $"{(await jobs.UntilEndedAsync("doomed"))["outcome"]}");
+        Assert.False(gates.IsRunning("doomed"));
     }
 
     // A full disk removes the start ledger. The next process then cannot report for its predecessor, so the command's result has no recipient. The scheduler keeps waiting, because the predecessor's other work may have started.
@@ -152,26 +152,26 @@ public sealed class SingleNodeAdoptionSpec : IAsyncDisposable
     {
         await KillProcessGroupAsync();
         File.Delete(Assert.Single(Directory.GetFiles(data, "only.starts")));
-        Assert.True(gates.Runs("unrecorded"), node.Log);
+        Assert.True(gates.IsRunning("unrecorded"), node.Log);
 
-        await StartAgainAsync();
+        await RestartNodeAsync();
 
-        await jobs.UntilAsync("the command is cut off", () => Task.FromResult(!gates.Runs("unrecorded")));
+        await jobs.UntilAsync("the command is cut off", () => Task.FromResult(!gates.IsRunning("unrecorded")));
         await jobs.UntilAttemptAsync("unrecorded", "has a result or is awaited", attempt => (attempt["awaitedUntil"] ?? attempt["outcome"]) is not null);
-        Assert.Null((await jobs.ExecutionAsync("unrecorded"))["outcome"]);
+        Assert.Null((await jobs.GetExecutionAsync("unrecorded"))["outcome"]);
     }
 
     private Task UntilLiveOutputAsync(int offset, string text) => jobs.UntilAsync($"live output '{text}'", async () =>
-        await node.Http.GetStringAsync($"/api/executions/{jobs.IdOf("watched")}/output?offset={offset}") == text);
+        await node.Http.GetStringAsync($"/api/executions/{jobs.GetExecutionId("watched")}/output?offset={offset}") == text);
 
     private Task<int> KillProcessGroupAsync()
     {
-        Assert.Equal(node.Id, ProcessStat.Of(node.Id)?.Group);
+        Assert.Equal(node.Id, ProcessStat.Find(node.Id)?.Group);
         Gates.Signal(-node.Id, LibC.SigKill);
         return node.ExitCodeAsync();
     }
 
-    private Task StartAgainAsync()
+    private Task RestartNodeAsync()
     {
         node.Restart();
         return node.UntilReadyAsync();

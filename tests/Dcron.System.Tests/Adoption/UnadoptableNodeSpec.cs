@@ -16,13 +16,13 @@ public sealed class UnadoptableNodeSpec
         gates.Open($"data/{OneNode.Name}.shims");
         await one.InitializeAsync();
         var node = one.Process;
-        var jobs = JobDriver.Of(() => node, () => node.Log);
-        await jobs.RunAsync("job", $"{gates.Begin("job")}; {gates.Wait("job")}; {gates.Opens("finished")}");
+        var jobs = JobDriver.ForNode(() => node, () => node.Log);
+        await jobs.RunAsync("job", $"{gates.RecordStartScript("job")}; {gates.WaitScript("job")}; {gates.OpenScript("finished")}");
         await gates.UntilBegunAsync("job");
 
         await Until.SeenAsync(
             "doctor warns of the shim",
-            async () => (await jobs.TryAsync("doctor")).Out,
+            async () => (await jobs.TryDcronAsync("doctor")).Out,
             said => Regex.IsMatch(said, @"shim +warning .*On only: The shim cannot listen in .*exists\. Commands", RegexOptions.None, Until.Patience));
         await node.SignalAsync("USR2");
 

@@ -22,38 +22,38 @@ public sealed class AlertsPageSpec(UiCluster ui)
     [Fact]
     public async Task Notifies_the_owner_of_a_failed_workflow_its_recovery_and_an_SLA_violation()
     {
-        await PutAsync("wages-sum", "echo reading 812 rows; echo 'ERROR: column <tax_rate> does not exist'; exit 3", after: null);
-        await PutAsync("wages-pay", "echo paid nobody", after: "wages-sum");
-        await RunAsync();
+        await PutJobAsync("wages-sum", "echo reading 812 rows; echo 'ERROR: column <tax_rate> does not exist'; exit 3", after: null);
+        await PutJobAsync("wages-pay", "echo paid nobody", after: "wages-sum");
+        await RunUpstreamJobAsync();
 
-        var failed = await ui.Mail.ReadAsync(Owner, "wages-sum failed");
+        var failed = await ui.Mail.WaitForMailAsync(Owner, "wages-sum failed");
         Assert.Contains("Downstream: wages-pay", failed.TextBody);
-        await ui.Mail.ReadAsync(Owner, "wages-pay did not run");
+        await ui.Mail.WaitForMailAsync(Owner, "wages-pay did not run");
 
         await using var page = await ui.OpenAsync("alerts", node: ui.Cluster.Nodes[2]);
-        await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
-        await page.Named(AriaRole.Button, "Send now: morning").ClickAsync();
-        await ui.Mail.ReadAsync("lead@example.org", "team=wages");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Notification channels")).ToContainTextAsync("accepted by the mail server");
-        await page.AssertEveryLookAsync("alerts");
-        await FollowAsync(page, failed);
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Deliveries")).ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
+        await page.FindByRole(AriaRole.Button, "Send now: morning").ClickAsync();
+        await ui.Mail.WaitForMailAsync("lead@example.org", "team=wages");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Notification channels")).ToContainTextAsync("accepted by the mail server");
+        await page.AssertAllLayoutsAsync("alerts");
+        await CheckMailAndFollowLinkAsync(page, failed);
 
-        await page.GoAsync("jobs/wages-pay/edit");
+        await page.LoadAsync("jobs/wages-pay/edit");
         await page.OpenSectionsAsync();
         await page.Page.GetByLabel("Min duration").FillAsync("10m");
-        await page.Named(AriaRole.Button, "Save").ClickAsync();
-        await page.UntilAtAsync("jobs/wages-pay");
-        await PutAsync("wages-sum", "true", after: null);
-        await RunAsync();
+        await page.FindByRole(AriaRole.Button, "Save").ClickAsync();
+        await page.WaitForAddressAsync("jobs/wages-pay");
+        await PutJobAsync("wages-sum", "true", after: null);
+        await RunUpstreamJobAsync();
 
-        Assert.Contains("paid nobody", (await ui.Mail.ReadAsync(Owner, "expected at least 10m")).TextBody);
-        await page.GoAsync("alerts");
-        await page.UntilSaysAsync("wages-sum recovered");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("wages-sum");
+        Assert.Contains("paid nobody", (await ui.Mail.WaitForMailAsync(Owner, "expected at least 10m")).TextBody);
+        await page.LoadAsync("alerts");
+        await page.WaitForTextAsync("wages-sum recovered");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Firing")).Not.ToContainTextAsync("wages-sum");
         foreach (var job in new[] { "wages-pay", "wages-sum" }) (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{job}")).EnsureSuccessStatusCode();
     }
 
-    private static async Task FollowAsync(UiPage page, MimeMessage mail)
+    private static async Task CheckMailAndFollowLinkAsync(UiPage page, MimeMessage mail)
     {
         var tab = await page.Page.Context.NewPageAsync();
         await tab.SetContentAsync(mail.HtmlBody!);
@@ -71,9 +71,9 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await tab.CloseAsync();
     }
 
-    private async Task RunAsync() => (await ui.Cluster.Nodes[0].Http.PostAsync("/api/jobs/wages-sum/run", null)).EnsureSuccessStatusCode();
+    private async Task RunUpstreamJobAsync() => (await ui.Cluster.Nodes[0].Http.PostAsync("/api/jobs/wages-sum/run", null)).EnsureSuccessStatusCode();
 
-    private Task PutAsync(string name, string command, string? after) => ui.Cluster.Nodes[0].PutJobAsync(name, new
+    private Task PutJobAsync(string name, string command, string? after) => ui.Cluster.Nodes[0].PutJobAsync(name, new
     {
         schedule = after is null ? "@manually" : null,
         after = after is null ? null : new { jobs = new[] { after } },

@@ -14,19 +14,19 @@ public sealed class JobHealthSpec : IAsyncDisposable
     {
         var ports = FreePorts.Next(2);
         string[] settings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600"];
-        node = TestNode.Start("n1", ports[0], ports[1], Path.Combine(folder, "n1"), settings, TestNode.Conf("single.conf"));
+        node = TestNode.Start("n1", ports[0], ports[1], Path.Combine(folder, "n1"), settings, TestNode.ConfigPath("single.conf"));
     }
 
     [Fact]
     public async Task An_SLA_violation_shows_in_badge_report_status_and_metrics_without_a_channel()
     {
         await node.UntilReadyAsync();
-        await PutAsync("hasty", "true", expect: new { runsAtLeast = "1h" });
-        await PutAsync("fine", "sleep 0.2");
-        await RunAsync("hasty", "fine");
+        await PutJobAsync("hasty", "true", expect: new { runsAtLeast = "1h" });
+        await PutJobAsync("fine", "sleep 0.2");
+        await RunJobsAsync("hasty", "fine");
 
-        await UntilAsync("/metrics", Gauge("dcron_job_last_duration_seconds", "fine", @"[\d.]+"));
-        Assert.Matches(Gauge("dkron_job_executions_failed_total", "fine", "0"), await node.Http.GetStringAsync("/metrics"));
+        await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_last_duration_seconds", "fine", @"[\d.]+"));
+        Assert.Matches(MetricPattern("dkron_job_executions_failed_total", "fine", "0"), await node.Http.GetStringAsync("/metrics"));
         await AssertFailingAsync();
 
         await node.KillAsync();
@@ -34,25 +34,25 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await node.UntilReadyAsync();
         await AssertFailingAsync();
 
-        await PutAsync("hasty", "sleep 1.1", expect: new { runsAtLeast = "1s" });
-        await RunAsync("hasty");
-        await UntilAsync("/api/badge", "2 ok");
-        await UntilAsync("/metrics", Gauge("dcron_job_healthy", "hasty", "1"));
+        await PutJobAsync("hasty", "sleep 1.1", expect: new { runsAtLeast = "1s" });
+        await RunJobsAsync("hasty");
+        await UntilResponseMatchesAsync("/api/badge", "2 ok");
+        await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_healthy", "hasty", "1"));
         Assert.Contains("Resolved: `hasty` finished too quickly", await node.Http.GetStringAsync("/api/night?when=1h&format=text"));
 
         await DcronAsync("job pause fine");
         (await node.Http.DeleteAsync("/api/jobs/hasty")).EnsureSuccessStatusCode();
         await Until.TrueAsync("no health is exported", async () => !(await node.Http.GetStringAsync("/metrics")).Contains("dcron_job_healthy{"));
 
-        await ARefusedNotificationIsCountedFromZeroAsync();
+        await AssertFailedDeliveryCounterStartsAtZeroAsync();
 
         async Task AssertFailingAsync()
         {
-            await UntilAsync("/api/badge", "1 of 2 failing");
-            await UntilAsync("/metrics", Gauge("dcron_job_healthy", "hasty", "0"));
+            await UntilResponseMatchesAsync("/api/badge", "1 of 2 failing");
+            await UntilResponseMatchesAsync("/metrics", MetricPattern("dcron_job_healthy", "hasty", "0"));
             var metrics = await node.Http.GetStringAsync("/metrics");
-            Assert.Matches(Gauge("dcron_job_healthy", "fine", "1"), metrics);
-            Assert.Matches(Gauge("dcron_job_last_success_timestamp_seconds", "fine", @"\d{10}"), metrics);
+            Assert.Matches(MetricPattern("dcron_job_healthy", "fine", "1"), metrics);
+            Assert.Matches(MetricPattern("dcron_job_last_success_timestamp_seconds", "fine", @"\d{10}"), metrics);
             var report = await node.GetAsync("/api/night?when=1h");
             Assert.Equal((false, "too-short"), (report.GetProperty("quiet").GetBoolean(), $"{report.GetProperty("alerts")[0].GetProperty("kind")}"));
             Assert.Matches("degraded(?s:.*)1 firing", await DcronAsync("status"));
@@ -66,40 +66,40 @@ public sealed class JobHealthSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    private static string Gauge(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
+    private static string MetricPattern(string name, string job, string value) => $$"""{{name}}\{[^}]*job_name="{{job}}"\} {{value}}\s""";
 
-    private async Task ARefusedNotificationIsCountedFromZeroAsync()
+    private async Task AssertFailedDeliveryCounterStartsAtZeroAsync()
     {
         const string Failed = """dcron_alerts_tries_total\{[^}]*channel="hook",result="failed"\} """;
         await DcronAsync($"channel set hook type=webhook url={hook.Address}");
-        await UntilAsync("/metrics", Failed + "0");
-        hook.Answers.Enqueue(404);
-        await PutAsync("payroll", "exit 4");
+        await UntilResponseMatchesAsync("/metrics", Failed + "0");
+        hook.StatusCodes.Enqueue(404);
+        await PutJobAsync("payroll", "exit 4");
 
-        await RunAsync("payroll");
+        await RunJobsAsync("payroll");
 
-        await UntilAsync("/metrics", Failed + "1");
+        await UntilResponseMatchesAsync("/metrics", Failed + "1");
     }
 
-    private Task PutAsync(string name, string command, object? expect = null) =>
+    private Task PutJobAsync(string name, string command, object? expect = null) =>
         node.PutJobAsync(name, new { schedule = "@manually", expect, work = new { kind = "shell", command } });
 
-    private async Task RunAsync(params string[] jobs)
+    private async Task RunJobsAsync(params string[] jobs)
     {
         foreach (var job in jobs) (await node.Http.PostAsJsonAsync($"/api/jobs/{job}/run", new { })).EnsureSuccessStatusCode();
     }
 
     private async Task<string> DcronAsync(string line)
     {
-        var run = await CliRun.OfAsync(line.Split(' '), endpointVariable: node.Http.BaseAddress!.ToString());
+        var run = await CliRun.RunAsync(line.Split(' '), endpointVariable: node.Http.BaseAddress!.ToString());
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
         return run.Out;
     }
 
-    private Task UntilAsync(string path, string pattern)
+    private Task UntilResponseMatchesAsync(string path, string pattern)
     {
-        var (said, wanted) = ("", new Regex(pattern, RegexOptions.Singleline, Until.Patience));
-        async Task<bool> MatchesAsync() => wanted.IsMatch(said = await node.Http.GetStringAsync(path));
-        return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => said);
+        var (response, wanted) = ("", new Regex(pattern, RegexOptions.Singleline, Until.Patience));
+        async Task<bool> MatchesAsync() => wanted.IsMatch(response = await node.Http.GetStringAsync(path));
+        return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => response);
     }
 }

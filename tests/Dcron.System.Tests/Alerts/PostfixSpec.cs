@@ -19,13 +19,13 @@ public sealed class PostfixSpec : IDisposable
         Assert.SkipUnless(File.Exists("/usr/bin/dpkg") && Environment.IsPrivilegedProcess, "needs root on Debian");
         await ConfigureAsync();
         await using var postfix = new Command($"{Libraries}/sbin/master", "-c", folder, "-s", "-d") { Variables = { ["LD_LIBRARY_PATH"] = Libraries } }.Start();
-        await postfix.SaysAsync("daemon started");
+        await postfix.WaitForOutputAsync("daemon started");
 
         var receipt = await SendAsync("");
 
         Assert.Equal((DeliveryState.Delivered, "full@example.org"), (receipt.State, string.Concat(receipt.Deferred)));
         Assert.Contains("rejected for gone@example.org (550 5.1.1", receipt.Detail);
-        await postfix.SaysAsync("status=sent");
+        await postfix.WaitForOutputAsync("status=sent");
         var mail = await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles($"{folder}/mail/ops/new")), TestContext.Current.CancellationToken);
         Assert.Contains("Cause: code 7", mail);
         Assert.Contains("504 5.5.2 <bare>: Helo command rejected", (await SendAsync("bare")).Detail);

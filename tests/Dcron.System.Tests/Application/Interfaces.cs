@@ -13,8 +13,8 @@ using Microsoft.Extensions.DependencyInjection;
 namespace Dcron.SystemTests.Application;
 
 /// <summary>A request through one interface, which returns the whole response as text.</summary>
-/// <param name="Door">The interface's name in the audit log.</param>
-internal sealed record InterfaceCall(string Door, Func<AskingCluster, string, JobId, Task<string>> SendAsync);
+/// <param name="Interface">The interface's name in the audit log.</param>
+internal sealed record InterfaceCall(string Interface, Func<AuthenticatedCluster, string, JobId, Task<string>> SendAsync);
 
 /// <summary>Builds requests for the four interfaces. <c>JOB</c> is replaced with the job's name, and single quotes in bodies with double quotes.</summary>
 internal static class Interfaces
@@ -31,7 +31,7 @@ internal static class Interfaces
     {
         await using var circuit = cluster.Services.CreateAsyncScope();
         var id = (await cluster.SendAsync(token, "GET /api/whoami")).Json.GetProperty("tokenId").GetString();
-        circuit.ServiceProvider.GetRequiredService<CallerContext>().Enter(cluster.Services.GetRequiredService<TokenCopy>().Book.Find(id)!.Caller, "", "ui");
+        circuit.ServiceProvider.GetRequiredService<CallerContext>().SetCaller(cluster.Services.GetRequiredService<TokenCopy>().Tokens.Find(id)!.Caller, "", "ui");
         var shown = await cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key).FindJobAsync(job, CancellationToken.None);
         try
         {
@@ -44,22 +44,22 @@ internal static class Interfaces
     });
 
     public static InterfaceCall PageChange(Func<JobView, Proposal> propose) =>
-        InPage<ChangeService>((changes, job) => RefusalsAsync(changes.Make(propose(job), "").Run));
+        InPage<ChangeService>((changes, job) => GetRejectionsAsync(changes.Start(propose(job), "").Run));
 
     public static InterfaceCall PageForecast(Func<JobView, Proposal> propose) =>
-        InPage<ChangeService>(async (changes, job) => string.Join(' ', (await changes.ForeseeAsync(propose(job), CancellationToken.None)).Proposal.LeftOut));
+        InPage<ChangeService>(async (changes, job) => string.Join(' ', (await changes.PreviewAsync(propose(job), CancellationToken.None)).Proposal.LeftOut));
 
-    public static async Task<string> RefusalsAsync(ChangeRun run)
+    public static async Task<string> GetRejectionsAsync(ChangeRun run)
     {
-        await run.Ended;
+        await run.Completion;
         return string.Join(' ', run.Refused);
     }
 
-    private static InterfaceCall Http(string door, string request, string? body) => new(door, async (cluster, token, job) =>
+    private static InterfaceCall Http(string interfaceName, string request, string? body) => new(interfaceName, async (cluster, token, job) =>
     {
-        var answer = await cluster.SendAsync(token, Fill(request, job), body is null ? null : Fill(body, job));
+        var answer = await cluster.SendAsync(token, InsertJobName(request, job), body is null ? null : InsertJobName(body, job));
         return $"{answer.Status} {answer.Text}";
     });
 
-    private static string Fill(string text, JobId job) => text.Replace("JOB", job.Value, StringComparison.Ordinal);
+    private static string InsertJobName(string text, JobId job) => text.Replace("JOB", job.Value, StringComparison.Ordinal);
 }

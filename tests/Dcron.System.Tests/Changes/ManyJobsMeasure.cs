@@ -27,22 +27,22 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
         {
             await TimeAsync(
                 "the list, until its rows are there", () => page.Page.GotoAsync(page.UrlOf("jobs"), new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
-            await TimeAsync("from then until it answers to clicks", page.UntilLiveAsync, "mass-00000");
+            await TimeAsync("from then until it answers to clicks", page.WaitUntilInteractiveAsync, "mass-00000");
             await TimeAsync("a search", () => page.Page.GetByLabel("Search by name").FillAsync("mass-1777"), "mass-17779");
-            await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "There is no page at this URL");
+            await TimeAsync("an empty page, until it answers to clicks", () => page.LoadAsync("not-found"), "There is no page at this URL");
             await TimeAsync("the list, from another page", () => page.Page.EvaluateAsync("Blazor.navigateTo('jobs')"), "mass-00000");
         }
 
         await TimeAsync("the plan of a spread", () => page.Page.EvaluateAsync("Blazor.navigateTo('spread')"), "Spread this hour");
         foreach (var (order, found, after) in new[] { ("Edit", "label=new%3D1", Count), ("Delete", "q=mass-", 0) })
         {
-            await page.GoAsync("jobs?q=mass-");
+            await page.LoadAsync("jobs?q=mass-");
             await ClickAsync("Select all matches");
             await ClickAsync(order);
             if (order == "Edit")
             {
-                await page.Named(AriaRole.Combobox, "Labels").FillAsync("new=1");
-                await TimeAsync("the forecast", () => page.Named(AriaRole.Combobox, "Minute").FillAsync("7"), "20,000 runs of 20,000 jobs move");
+                await page.FindByRole(AriaRole.Combobox, "Labels").FillAsync("new=1");
+                await TimeAsync("the forecast", () => page.FindByRole(AriaRole.Combobox, "Minute").FillAsync("7"), "20,000 runs of 20,000 jobs move");
             }
 
             await TimeAsync(order, () => ClickAsync($"{order} 20,000 jobs"), "20,000 jobs done", pace: 250);
@@ -51,7 +51,7 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
             Assert.Equal(Count - after, await TotalAsync(found));
         }
 
-        Task ClickAsync(string button) => page.Named(AriaRole.Button, button).ClickAsync();
+        Task ClickAsync(string button) => page.FindByRole(AriaRole.Button, button).ClickAsync();
 
         async Task<int> TotalAsync(string query) => (await node.GetAsync("/api/jobs?limit=1&" + query)).GetProperty("total").GetInt32();
 
@@ -59,8 +59,8 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
         {
             var watch = Stopwatch.StartNew();
             await act();
-            var patience = new PageWaitForFunctionOptions { PollingInterval = pace, Timeout = 300_000 };
-            await page.Page.WaitForFunctionAsync("text => document.body?.textContent.includes(text)", shows, patience);
+            var waitOptions = new PageWaitForFunctionOptions { PollingInterval = pace, Timeout = 300_000 };
+            await page.Page.WaitForFunctionAsync("text => document.body?.textContent.includes(text)", shows, waitOptions);
             output.WriteLine($"{watch.Elapsed.TotalSeconds,7:0.00} s  {what}");
         }
     }

@@ -10,7 +10,7 @@ namespace Dcron.SystemTests.Channels;
 /// <summary>Managed channels on real nodes. Every credential contains "hush".</summary>
 public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposable
 {
-    private static readonly string[] Quick = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.scheduler.partitions=2", "dcron.audit.mode=on"];
+    private static readonly string[] FastSettings = ["dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600", "dcron.scheduler.partitions=2", "dcron.audit.mode=on"];
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-managed-").FullName;
     private readonly WebhookReceiver hook = new();
@@ -20,7 +20,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     public async Task A_channel_survives_a_crash_and_a_restore_without_exposing_its_credentials()
     {
         await using var mail = new MailServer();
-        var (first, second) = (Start(TestNode.AsProcess, "first", mail), Start(InProcessNode.Of, "second", mail));
+        var (first, second) = (StartNode(TestNode.AsProcess, "first", mail), StartNode(InProcessNode.FromCommand, "second", mail));
         await first.UntilReadyAsync();
         Assert.Contains("there is no notification channel", await DcronAsync(first.Http, "doctor"));
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header");
@@ -30,27 +30,27 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         await first.KillAsync();
         first.Restart();
         await first.UntilReadyAsync();
-        await FailAsync(first.Http, "payroll");
+        await RunFailingJobAsync(first.Http, "payroll");
 
-        await ReceivedAsync("payroll failed");
-        Assert.StartsWith("hush-header ", hook.Taken.First());
-        Assert.Equal("own@example.org", $"{(await mail.ReadAsync("ops@example.org", "payroll failed")).From}");
+        await UntilReceivedAsync("payroll failed");
+        Assert.StartsWith("hush-header ", hook.Received.First());
+        Assert.Equal("own@example.org", $"{(await mail.WaitForMailAsync("ops@example.org", "payroll failed")).From}");
         var backup = Path.Combine(folder, "backup.json");
         Assert.Contains("2 channels", await DcronAsync(first.Http, $"backup create {backup}"));
         var audit = await first.Http.GetStringAsync("/api/audit");
         Assert.Contains("type = webhook; url entered; headers entered; secret entered", audit);
         Assert.DoesNotContain("hush", audit + await first.Http.GetStringAsync("/api/channels") + await first.Http.GetStringAsync("/api/alerts"));
         await first.KillAsync();
-        AssertNothingInClear(Path.Combine(folder, "first"), backup, first.Log);
+        AssertNoPlaintextCredentials(Path.Combine(folder, "first"), backup, first.Log);
 
         await second.UntilReadyAsync();
         Assert.Contains("lacks the key of their credentials: hook, mail.", await DcronAsync(second.Http, $"backup restore {backup}"));
         Assert.Matches("channels +warning +hook cannot send: the key of its credentials", await DcronAsync(second.Http, "doctor"));
-        await FailAsync(second.Http, "invoices");
+        await RunFailingJobAsync(second.Http, "invoices");
         await Until.TrueAsync("the delivery is listed", async () => (await DcronAsync(second.Http, "alert deliveries")).Contains("the channel is broken"));
         var key = Assert.Single(Directory.GetFiles(Path.Combine(folder, "first", "channel-keys")));
         File.Copy(key, Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "second", "channel-keys")).FullName, "old.key"));
-        await ReceivedAsync("invoices failed");
+        await UntilReceivedAsync("invoices failed");
     }
 
     [Fact]
@@ -63,24 +63,24 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         var api = await JoinAsync("n3", database, "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{seed}\"]");
         // The response waits for all nodes. The credential must survive an update by a node that did not encrypt it.
         Assert.Equal("updated hook\n", await DcronAsync(api.Http, "channel set hook kinds=failed kinds=store-trouble kinds=no-scheduler"));
-        for (var i = 0; i < 1000; i++) hook.Answers.Enqueue(503);
-        await FailAsync(api.Http, "payroll");
+        for (var i = 0; i < 1000; i++) hook.StatusCodes.Enqueue(503);
+        await RunFailingJobAsync(api.Http, "payroll");
         await Until.TrueAsync("the delivery is retried", async () => (await DcronAsync(api.Http, "channel show hook")).Contains("sending: HTTP 503"));
 
         await first.Process.TerminateAsync();
-        hook.Answers.Clear();
-        await ReceivedAsync("payroll failed");
+        hook.StatusCodes.Clear();
+        await UntilReceivedAsync("payroll failed");
 
-        await using var server = NpgsqlDataSource.Create((await postgres.ServerAsync()).ConnectionString());
+        await using var server = NpgsqlDataSource.Create((await postgres.GetServerAsync()).ConnectionString());
         var name = new NpgsqlConnectionStringBuilder(database).Database;
         await SqlAsync($"ALTER DATABASE {name} ALLOW_CONNECTIONS false");
         await SqlAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{name}'");
-        await ReceivedAsync("The store is unhealthy");
+        await UntilReceivedAsync("The store is unhealthy");
         await SqlAsync($"ALTER DATABASE {name} ALLOW_CONNECTIONS true");
-        await ReceivedAsync("The store recovered");
+        await UntilReceivedAsync("The store recovered");
 
         await second.Process.TerminateAsync();
-        await ReceivedAsync("node n3 cannot reach an active scheduler");
+        await UntilReceivedAsync("node n3 cannot reach an active scheduler");
 
         async Task SqlAsync(string text)
         {
@@ -94,16 +94,16 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         TestMachine first = new("first"), api = new("api"), worker = new("worker");
         started.AddRange([worker, api, first]);
-        TestMachine.Done(await first.InitAsync());
+        TestMachine.AssertSucceeded(await first.InitAsync());
         await first.StartAsync();
         foreach (var (machine, role) in new[] { (api, "api"), (worker, "executor") })
         {
-            TestMachine.Done(await machine.JoinAsync(first.Address, await first.InviteAsync($"--roles {role}"), "--set", "dcron.node.connection=member"));
+            TestMachine.AssertSucceeded(await machine.JoinAsync(first.Address, await first.InviteAsync($"--roles {role}"), "--set", "dcron.node.connection=member"));
             await machine.StartAsync();
         }
 
         await first.UntilAsync("lists all nodes", async () => (await first.JsonAsync("node list")).GetArrayLength() == 3);
-        TestMachine.Done(await first.DcronAsync($"channel set hook type=webhook url={hook.Address}hush"));
+        TestMachine.AssertSucceeded(await first.DcronAsync($"channel set hook type=webhook url={hook.Address}hush"));
 
         await api.UntilAsync("has the key", () => Task.FromResult(Directory.Exists(Path.Combine(api.Data, "channel-keys"))));
         Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
@@ -115,7 +115,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     [Fact]
     public async Task A_cluster_that_allows_rollback_rejects_managed_channels_but_lists_configured_ones()
     {
-        await using var node = await OneNode.StartInProcessAsync([.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"]);
+        await using var node = await OneNode.StartInProcessAsync([.. FastSettings, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"]);
 
         using var answer = await node.Http.PutAsJsonAsync("/api/channels/a", new { type = "slack", url = hook.Address });
 
@@ -131,11 +131,11 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         Directory.Delete(folder, recursive: true);
     }
 
-    private static void AssertNothingInClear(string data, string backup, string log)
+    private static void AssertNoPlaintextCredentials(string data, string backup, string log)
     {
         var key = File.ReadAllText(Assert.Single(Directory.GetFiles(Path.Combine(data, "channel-keys")))).Trim();
         var files = string.Concat(Directory.GetFiles(data).Select(file => File.ReadAllText(file, Encoding.Latin1)));
-        var pages = BackupText.Of(backup);
+        var pages = BackupText.ReadPages(backup);
 
         // Positive control: the search finds a setting that is not a credential.
         Assert.Contains("own@example.org", File.ReadAllText(Path.Combine(data, "journal.db-wal"), Encoding.Latin1));
@@ -145,34 +145,34 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
 
     private static async Task<string> DcronAsync(HttpClient node, string line)
     {
-        var run = await CliRun.OfAsync(line.Split(' '), endpointVariable: node.BaseAddress!.ToString());
+        var run = await CliRun.RunAsync(line.Split(' '), endpointVariable: node.BaseAddress!.ToString());
         Assert.True(run.ExitCode == 0, run.Out + run.Error);
         return run.Out;
     }
 
-    private static async Task FailAsync(HttpClient node, string job)
+    private static async Task RunFailingJobAsync(HttpClient node, string job)
     {
         var document = new { schedule = "@manually", work = new { kind = "shell", command = "exit 3" } };
         (await node.PutAsJsonAsync($"/api/jobs/{job}", document)).EnsureSuccessStatusCode();
         (await node.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode();
     }
 
-    private Task ReceivedAsync(string text) => Until.TrueAsync(
-        $"the receiver has '{text}'", () => hook.Taken.Any(body => body.Contains(text)), () => string.Join('\n', hook.Taken));
+    private Task UntilReceivedAsync(string text) => Until.TrueAsync(
+        $"the receiver has '{text}'", () => hook.Received.Any(body => body.Contains(text)), () => string.Join('\n', hook.Received));
 
-    private TestNode Start(Func<Command, INodeRun> how, string name, MailServer mail)
+    private TestNode StartNode(Func<Command, INodeRun> launch, string name, MailServer mail)
     {
         var ports = FreePorts.Next(2);
-        string[] settings = [.. Quick, $"dcron.alerts.smtp.ca-file={JsonSerializer.Serialize(mail.Authority)}"];
-        var node = TestNode.Start(how, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf("single.conf"));
+        string[] settings = [.. FastSettings, $"dcron.alerts.smtp.ca-file={JsonSerializer.Serialize(mail.CaFile)}"];
+        var node = TestNode.Start(launch, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.ConfigPath("single.conf"));
         started.Add(node);
         return node;
     }
 
     private async Task<OneNode> JoinAsync(string name, string database, params string[] more)
     {
-        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", OneNode.UsualTimeout];
-        var node = new OneNode([.. Quick, .. settings, "dcron.alerts.outage-grace=4s", .. more]) { IsInProcess = true, Conf = "postgresql.conf" };
+        string[] settings = [$"dcron.node.name={name}", $"dcron.postgresql.connection-string={JsonSerializer.Serialize(database)}", OneNode.DefaultTimeoutSetting];
+        var node = new OneNode([.. FastSettings, .. settings, "dcron.alerts.outage-grace=4s", .. more]) { IsInProcess = true, ConfigFile = "postgresql.conf" };
         started.Add(node);
         await node.InitializeAsync();
         return node;

@@ -15,7 +15,7 @@ namespace Dcron.SystemTests.Configuration;
 /// <summary>Tests a node's etcd configuration, and its startup errors when etcd is unusable or misconfigured.</summary>
 public sealed class EtcdStartSpec : IDisposable
 {
-    private readonly Loading loading = new Loading().Config("etcd.conf").Set("dcron.cluster.alone=on");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("etcd.conf").Set("dcron.cluster.alone=on");
 
     public void Dispose() => loading.Dispose();
 
@@ -36,7 +36,7 @@ public sealed class EtcdStartSpec : IDisposable
         Assert.Equal("Host=h", config.History!.ConnectionString);
         Assert.False(config.Etcd!.HasHistory);
 
-        using var other = new Loading().Set("dcron.history.store=etcd");
+        using var other = new TestConfigLoader().Set("dcron.history.store=etcd");
         var single = other.Load();
         Assert.True(single.Journal!.IsSqlite);
         Assert.Equal((false, true), (single.Etcd!.HasJournal, single.Etcd.HasHistory));
@@ -46,7 +46,7 @@ public sealed class EtcdStartSpec : IDisposable
     public void Compacts_etcd_by_default_even_if_it_only_holds_the_history()
     {
         const string key = "akka.persistence.etcd.compaction.interval";
-        using var history = new Loading().Set("dcron.history.store=etcd");
+        using var history = new TestConfigLoader().Set("dcron.history.store=etcd");
         Assert.Equal("5m", history.Load().Hocon.GetString(key));
         Assert.Equal("off", history.Set($"{key}=off").Load().Hocon.GetString(key));
     }
@@ -62,15 +62,15 @@ public sealed class EtcdStartSpec : IDisposable
     [Fact]
     public void Hides_the_password()
     {
-        var config = loading.Set("akka.persistence.etcd.username=dcron").Environment("AKKA__PERSISTENCE__ETCD__PASSWORD", "hunter2").Load();
+        var config = loading.Set("akka.persistence.etcd.username=dcron").WithVariable("AKKA__PERSISTENCE__ETCD__PASSWORD", "hunter2").Load();
         Assert.Equal("hunter2", config.Etcd!.Settings.Password);
-        Assert.DoesNotContain("hunter2", config.Printed + config.Etcd, StringComparison.Ordinal);
+        Assert.DoesNotContain("hunter2", config.MaskedHocon + config.Etcd, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Reports_that_etcd_is_unreachable()
     {
-        var refusal = await RefusalAsync(loading.Set("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "akka.persistence.etcd.deadline=2s", "akka.persistence.etcd.attempt-timeout=1s").Load());
+        var refusal = await AssertStoreCheckFailsAsync(loading.Set("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "akka.persistence.etcd.deadline=2s", "akka.persistence.etcd.attempt-timeout=1s").Load());
         Assert.Contains("The journal in etcd cannot be used.", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.endpoints", refusal.Message, StringComparison.Ordinal);
@@ -81,15 +81,15 @@ public sealed class EtcdStartSpec : IDisposable
     {
         await using var etcd = await EtcdServers.StartAsync(1);
         var config = loading.Set(etcd.EndpointsSetting).Load();
-        await using (var store = MemberStore.Of(config.Storage)!)
+        await using (var store = MemberStore.Create(config.Storage)!)
         {
             var first = new ListedNode(new Incarnation(1), "a", "10.0.0.1:4053");
-            await store.LookAsync(null, TestContext.Current.CancellationToken);
-            var list = MemberList.First("c1", "payroll", new ListChange("1", ListChangeKind.Founded, "a", "", default, [first]));
+            await store.HeartbeatAndReadAsync(null, TestContext.Current.CancellationToken);
+            var list = MemberList.CreateInitial("c1", "payroll", new ListChange("1", ListChangeKind.Founded, "a", "", default, [first]));
             Assert.True(await store.TryReplaceAsync(list, [], TestContext.Current.CancellationToken));
         }
 
-        var refusal = await RefusalAsync(config);
+        var refusal = await AssertStoreCheckFailsAsync(config);
 
         Assert.Contains(
             "the store belongs to cluster 'payroll', but this node belongs to 'dcron' (dcron.cluster.name)", refusal.Message, StringComparison.Ordinal);
@@ -108,13 +108,13 @@ public sealed class EtcdStartSpec : IDisposable
         await auth.AuthEnableAsync(new AuthEnableRequest());
         loading.Set(etcd.EndpointsSetting);
 
-        await StoreCheck.RunAsync(With("secret").Storage, TestContext.Current.CancellationToken);
-        var refusal = await RefusalAsync(With("hunter2"));
+        await StoreCheck.RunAsync(LoadWithPassword("secret").Storage, TestContext.Current.CancellationToken);
+        var refusal = await AssertStoreCheckFailsAsync(LoadWithPassword("hunter2"));
 
         Assert.Contains("Check akka.persistence.etcd.username ('root') and password", refusal.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", refusal.ToString(), StringComparison.Ordinal);
 
-        NodeConfig With(string password) => loading.Set("akka.persistence.etcd.username=root", $"akka.persistence.etcd.password={password}").Load();
+        NodeConfig LoadWithPassword(string password) => loading.Set("akka.persistence.etcd.username=root", $"akka.persistence.etcd.password={password}").Load();
     }
 
     [Fact]
@@ -130,13 +130,13 @@ public sealed class EtcdStartSpec : IDisposable
         });
         Assert.Equal(EtcdFault.NoSpace, full.Fault);
 
-        var refusal = await RefusalAsync(config);
+        var refusal = await AssertStoreCheckFailsAsync(config);
 
         Assert.Contains("Alarm NOSPACE", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("etcdctl alarm disarm", refusal.Message, StringComparison.Ordinal);
     }
 
-    private static async Task<StartException> RefusalAsync(NodeConfig config)
+    private static async Task<StartException> AssertStoreCheckFailsAsync(NodeConfig config)
     {
         var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
         Assert.Equal(NodeExitCode.Store, refusal.Code);

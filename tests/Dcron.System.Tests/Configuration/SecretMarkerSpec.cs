@@ -15,7 +15,7 @@ public sealed class SecretMarkerSpec : IDisposable
     private static readonly string[] Values = ["hunter2", "https://ada:hunter2@127.0.0.1:99999/hunter2", "hunter2: a\nhunter2", "{{\"k\":\"hunter2\"}}"];
 
     // K is the key, and V the quoted value.
-    private static readonly string[] Lines =
+    private static readonly string[] LineTemplates =
     [
         "K = V", "K = [V, V]", "K { a = V }", "K = V, owners = ops@example.org", "K V", "K == V", "Ktypo = V", "K = V }", "K = [V", "K = [{ a = V }]",
         "K = V [V]", "K = ${K} V", "K += V", "K = \"hunter2", "K = hunter2\"", "K = hunter2!", "K = a:hunter2", "K = a,hunter2", "K = \"\\hunter2\"",
@@ -23,7 +23,7 @@ public sealed class SecretMarkerSpec : IDisposable
         "dcron.http.port = V",
     ];
 
-    private static readonly string[] Works =
+    private static readonly string[] WorkTemplates =
     [
         """{"kind": "shell", "command": "true", "environment": {"PASSWORD": V}}""", """{"kind": "shell", "command": "true", "environment": V}""",
         """{"kind": "shell", "command": "true", "stdin": V}""", """{"kind": "http", "url": "http://127.0.0.1:1/", "headers": {"Authorization": V}}""",
@@ -31,7 +31,7 @@ public sealed class SecretMarkerSpec : IDisposable
         """{"kind": "nats", "password": V, "token": V, "credentials": V, "nkeySeed": V}""",
     ];
 
-    private readonly Loading loading = new Loading().Config("single.conf").WithFile("node.conf", "");
+    private readonly TestConfigLoader loading = new TestConfigLoader().WithConfig("single.conf").WithFile("node.conf", "");
     private readonly List<(string Input, string Output)> outputs = [];
 
     public void Dispose() => loading.Dispose();
@@ -50,13 +50,13 @@ public sealed class SecretMarkerSpec : IDisposable
         await Until.TrueAsync("the API has the error", async () => (await http.GetStringAsync("/api/nodes")).Contains("node.conf", StringComparison.Ordinal));
         foreach (var value in Values) await BreakFieldsAsync(http, value);
         foreach (var path in new[] { "/api/nodes", "/api/findings", "/api/audit", "/api/channels" }) outputs.Add((path, await http.GetStringAsync(path)));
-        outputs.AddRange(node.Said.Split('\n').Select(line => ("the log", line)));
+        outputs.AddRange(node.CombinedOutput.Split('\n').Select(line => ("the log", line)));
 
         var leaks = outputs.Where(one => one.Output.Contains(Marker, StringComparison.OrdinalIgnoreCase)).Select(one => $"{one.Input} => {one.Output}");
         Assert.True(!leaks.Any(), string.Join('\n', leaks));
     }
 
-    private static IEnumerable<string> SecretKeys() => ConfigLayers.References().Select(setting => setting.Path)
+    private static IEnumerable<string> SecretKeys() => ConfigLayers.LoadReferences().Select(setting => setting.Path)
         .Concat(ChannelField.All.Where(field => field is { IsCredential: true, Key: not "smtp.user" })
             .Select(field => $"dcron.alerts.channels.ops.{field.Key}"))
         .Where(key => Secrets.Hide(new Setting(key, Marker, null, "")).Text != Marker);
@@ -65,7 +65,7 @@ public sealed class SecretMarkerSpec : IDisposable
     {
         var type = $"dcron.alerts.channels.ops.type = {(key.Contains("smtp", StringComparison.Ordinal) ? "email" : "http")}\n";
         // The value only matters in lines that parse. The other lines get a single value, which rotates by key.
-        var lines = Lines.SelectMany((line, index) => (index < 2 ? Values : [Values[turn % Values.Length]])
+        var lines = LineTemplates.SelectMany((line, index) => (index < 2 ? Values : [Values[turn % Values.Length]])
             .Select(value => line.Replace("K", key, StringComparison.Ordinal).Replace("V", JsonSerializer.Serialize(value), StringComparison.Ordinal)));
         foreach (var line in lines)
         {
@@ -77,7 +77,7 @@ public sealed class SecretMarkerSpec : IDisposable
         node.Reload();
         foreach (var option in new[] { $"{key}=[{Marker}", $"{key}=\"{Marker}", $"{key}=[\"{Marker}\" x:]", $"{key} {Marker}", $"{key}:{Marker}" })
         {
-            using var other = new Loading().Set(option);
+            using var other = new TestConfigLoader().Set(option);
             outputs.Add((option, Record.Exception(other.Load)?.Message ?? ""));
         }
     }
@@ -88,7 +88,7 @@ public sealed class SecretMarkerSpec : IDisposable
         string[] forms = [quoted, $"[{quoted}]", $"{{\"a\": {quoted}}}", quoted[..^1]];
         foreach (var form in value == Marker ? [.. forms, .. "*!&@%'|".Select(sign => sign + Marker), Marker, $"\"\\{Marker}\""] : forms)
         {
-            foreach (var work in Works)
+            foreach (var work in WorkTemplates)
             {
                 var document = $$"""{"name": "a", "schedule": "never", "work": {{work.Replace("V", form, StringComparison.Ordinal)}} }""";
                 await SendAsync(http, "/api/jobs/a", document);
@@ -116,7 +116,7 @@ public sealed class SecretMarkerSpec : IDisposable
 
     private async Task RunAsync(HttpClient http, string input, params string[] arguments)
     {
-        var run = await CliRun.OfAsync(arguments, input, $"{http.BaseAddress}");
+        var run = await CliRun.RunAsync(arguments, input, $"{http.BaseAddress}");
         outputs.Add(($"{string.Join(' ', arguments)} {input}", run.Out + run.Error));
     }
 }

@@ -11,7 +11,7 @@ namespace Dcron.SystemTests.Configuration;
 
 public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
 {
-    private readonly Loading loading = new();
+    private readonly TestConfigLoader loading = new();
 
     public void Dispose()
     {
@@ -47,8 +47,8 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         Assert.True(File.Exists(Path.Combine(config.DataDir, "journal.db")));
         await using var connection = new SqliteConnection(config.Journal!.ConnectionString);
         await connection.OpenAsync(TestContext.Current.CancellationToken);
-        Assert.Equal("wal", Ask(connection, "PRAGMA journal_mode"));
-        Assert.Equal("2", Ask(connection, "PRAGMA synchronous"));
+        Assert.Equal("wal", QueryScalar(connection, "PRAGMA journal_mode"));
+        Assert.Equal("2", QueryScalar(connection, "PRAGMA synchronous"));
     }
 
     [Fact]
@@ -67,7 +67,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task Rejects_a_new_database_whose_encoding_is_not_Unicode()
     {
-        var server = await postgres.ServerAsync();
+        var server = await postgres.GetServerAsync();
         await using (var connection = new NpgsqlConnection(server.ConnectionString()))
         {
             await connection.OpenAsync(TestContext.Current.CancellationToken);
@@ -75,7 +75,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
             await create.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
         }
 
-        var config = loading.Config("postgresql.conf").Set("dcron.cluster.alone=on", $"dcron.postgresql.connection-string={server.ConnectionString("latin")}").Load();
+        var config = loading.WithConfig("postgresql.conf").Set("dcron.cluster.alone=on", $"dcron.postgresql.connection-string={server.ConnectionString("latin")}").Load();
         var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
 
         Assert.Equal(NodeExitCode.Store, refusal.Code);
@@ -97,7 +97,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
     [Fact]
     public async Task Hides_the_password_of_an_unreachable_database()
     {
-        var config = loading.Config("postgresql.conf")
+        var config = loading.WithConfig("postgresql.conf")
             .Set("dcron.cluster.alone=on", "dcron.postgresql.connection-string=Host=127.0.0.1;Port=1;Username=u;Password=hunter2").Load();
 
         var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
@@ -116,7 +116,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         Assert.False(Directory.Exists(config.DataDir));
     }
 
-    private static string? Ask(SqliteConnection connection, string sql)
+    private static string? QueryScalar(SqliteConnection connection, string sql)
     {
         using var command = connection.CreateCommand();
         command.CommandText = sql;

@@ -18,18 +18,18 @@ internal sealed class MockKubernetes : IAsyncDisposable
 
     public MockKubernetes()
     {
-        var own = Pem.WithKey(authority.IssuePem(new NodeIdentity("k", "api", []), [], TimeProvider.System.GetUtcNow(), TimeSpan.FromDays(1)));
+        var own = Pem.ReadCertificateWithKey(authority.IssuePem(new NodeIdentity("k", "api", []), [], TimeProvider.System.GetUtcNow(), TimeSpan.FromDays(1)));
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(own)));
         app = builder.Build();
-        app.Run(AnswerAsync);
+        app.Run(HandleRequestAsync);
     }
 
     /// <summary>The pods to list. Null makes requests fail with 403, as if the service account lacked permission.</summary>
     public V1Pod[]? Pods { get; set; }
 
     /// <summary>Creates a running pod whose remoting port is on loopback.</summary>
-    public static V1Pod Pod(V1PodTemplateSpec template, int remoting)
+    public static V1Pod CreatePod(V1PodTemplateSpec template, int remoting)
     {
         var spec = KubernetesJson.Deserialize<V1PodSpec>(KubernetesJson.Serialize(template.Spec));
         spec.Containers[0].Ports.Single(port => port.ContainerPort == 4053).ContainerPort = remoting;
@@ -53,7 +53,7 @@ internal sealed class MockKubernetes : IAsyncDisposable
             ["KUBECONFIG"] = Write("kubeconfig", $$"""
                 current-context: mock
                 contexts: [{ name: mock, context: { cluster: mock } }]
-                clusters: [{ name: mock, cluster: { server: '{{address}}', certificate-authority: '{{Write("ca.crt", Pem.Of([authority.Certificate]))}}' } }]
+                clusters: [{ name: mock, cluster: { server: '{{address}}', certificate-authority: '{{Write("ca.crt", Pem.Export([authority.Certificate]))}}' } }]
                 """),
         };
 
@@ -66,7 +66,7 @@ internal sealed class MockKubernetes : IAsyncDisposable
 
     public ValueTask DisposeAsync() => app.DisposeAsync();
 
-    private async Task AnswerAsync(HttpContext http)
+    private async Task HandleRequestAsync(HttpContext http)
     {
         if (Pods is not { } pods || http.Request.Path != "/api/v1/namespaces/payroll/pods" || http.Request.Headers.Authorization != $"Bearer {Token}")
         {

@@ -10,7 +10,7 @@ namespace Dcron.SystemTests.Containers;
 [Trait("tier", "release")]
 public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 {
-    private const string First = "dcron-scheduler-0", Second = "dcron-scheduler-1", Worker = "dcron-executor-a", Secret = "hush-hush";
+    private const string FirstScheduler = "dcron-scheduler-0", SecondScheduler = "dcron-scheduler-1", Worker = "dcron-executor-a", Secret = "hush-hush";
 
     private readonly Deployment deployment = new("kubernetes");
     private readonly MockKubernetes kubernetes = new();
@@ -22,8 +22,8 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        deployment.Store = await postgres.CreateDatabaseAsync();
-        await deployment.CertifyAsTheManualSaysAsync();
+        deployment.StoreConnectionString = await postgres.CreateDatabaseAsync();
+        await deployment.RunDocumentedCertifyCommandsAsync();
         await deployment.CertifyAsync("member");
         await collector.StartAsync();
         variables = new(await kubernetes.StartAsync(deployment.Folder))
@@ -39,30 +39,30 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
     [Fact]
     public async Task Pods_discover_their_cluster_and_export_telemetry()
     {
-        var worker = Start(Executor, Worker, [.. ExportTo(collector.Grpc), "dcron.telemetry.protocol=grpc", "dcron.node.tags.is=worker"]);
-        var member = Start(Executor, "member",
+        var worker = StartPod(Executor, Worker, [.. TelemetrySettings(collector.Grpc), "dcron.telemetry.protocol=grpc", "dcron.node.tags.is=worker"]);
+        var member = StartPod(Executor, "member",
         [
-            .. ExportTo($"{collector.Http}/away"), "dcron.node.connection=member", "dcron.node.tags.is=member", "dcron.probes.metrics=off",
+            .. TelemetrySettings($"{collector.Http}/away"), "dcron.node.connection=member", "dcron.node.tags.is=member", "dcron.probes.metrics=off",
             $"dcron.trust.certificate={deployment.PathOf("certificates/member.pem")}", "akka.remote.dot-netty.tcp.public-hostname=127.0.0.1",
         ]);
-        await WaitWithoutSchedulerAsync(worker, member);
+        await AssertNotReadyWithoutSchedulerAsync(worker, member);
 
-        var first = await StartSchedulerAsync(First, worker);
+        var first = await StartSchedulerAsync(FirstScheduler, worker);
         await UntilAsync("the linked executor has found it", worker.IsReadyAsync);
         await UntilAsync("the member has found it", member.IsReadyAsync);
-        await WorkWithoutCollectorAsync(first, member);
-        await RetryInOneTraceAsync(first);
-        await HaveWhatDashboardAndRulesAskAsync(first, worker);
-        var second = await TraceAcrossTakeoverAsync(first, worker);
+        await AssertJobsRunWithoutCollectorAsync(first, member);
+        await AssertRetriesShareOneTraceAsync(first);
+        await AssertDashboardAndRuleMetricsExistAsync(first, worker);
+        var second = await TraceAcrossFailoverAsync(first, worker);
 
-        foreach (var (node, metric) in new[] { (Worker, "dcron.attempt.lateness"), (Second, "dcron.executions.ended") })
+        foreach (var (node, metric) in new[] { (Worker, "dcron.attempt.lateness"), (SecondScheduler, "dcron.executions.ended") })
         {
             await UntilAsync($"metrics and log of {node} arrive", () => collector.Metrics.Contains((node, metric))
                 && collector.Logs.Any(line => line.Node == node && line.Body.StartsWith("dcron is ready", StringComparison.Ordinal)));
         }
 
         Assert.DoesNotContain(collector.Bodies, body => body.Contains(Secret));
-        await ShareOneCertificateAsync(second, worker);
+        await AssertExecutorsShareCertificateAsync(second, worker);
     }
 
     public async ValueTask DisposeAsync()
@@ -73,81 +73,81 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await Folders.DeleteAsync(deployment.Folder);
     }
 
-    private static string[] ExportTo(string endpoint) => [$"dcron.telemetry.endpoint={endpoint}", $"dcron.telemetry.headers={Collector.Header}"];
+    private static string[] TelemetrySettings(string endpoint) => [$"dcron.telemetry.endpoint={endpoint}", $"dcron.telemetry.headers={Collector.Header}"];
 
-    private async Task WaitWithoutSchedulerAsync(RunningPod worker, RunningPod member)
+    private async Task AssertNotReadyWithoutSchedulerAsync(RunningPod worker, RunningPod member)
     {
         await UntilAsync("it says that it may not ask", () => worker.Process.Log.Contains("Check RBAC"));
-        kubernetes.Pods = [MockKubernetes.Pod(Executor, worker.Remoting)];
+        kubernetes.Pods = [MockKubernetes.CreatePod(Executor, worker.RemotingPort)];
         await UntilAsync("it says that none is there", () => worker.Process.Log.Contains("No running pod has the labels"));
         // With wrong labels a node discovers itself, which Akka treats as the signal to form a cluster.
-        kubernetes.Pods = [MockKubernetes.Pod(Scheduler, member.Remoting)];
-        await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.Remoting}"));
+        kubernetes.Pods = [MockKubernetes.CreatePod(Scheduler, member.RemotingPort)];
+        await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.RemotingPort}"));
         foreach (var pod in pods) Assert.Equal((true, false), (await pod.IsLiveAsync(), await pod.IsReadyAsync()));
     }
 
-    private async Task WorkWithoutCollectorAsync(RunningPod scheduler, RunningPod member)
+    private async Task AssertJobsRunWithoutCollectorAsync(RunningPod scheduler, RunningPod member)
     {
         await UntilAsync("it says that its collector is away", () => member.Process.Log.Contains("Telemetry is being dropped"));
-        await RunAsync(scheduler, "unseen", "member", new { kind = "noop" });
+        await RunJobAsync(scheduler, "unseen", "member", new { kind = "noop" });
 
-        Assert.Equal("Succeeded", (await SpanAsync("unseen", "job unseen")).Tags["dcron.outcome"]);
+        Assert.Equal("Succeeded", (await WaitForSpanAsync("unseen", "job unseen")).Tags["dcron.outcome"]);
         Assert.Equal(HttpStatusCode.Forbidden, (await Assert.ThrowsAsync<HttpRequestException>(member.ScrapeAsync)).StatusCode);
         Assert.Equal(0, await member.Process.TerminateAsync());
     }
 
-    private async Task RetryInOneTraceAsync(RunningPod scheduler)
+    private async Task AssertRetriesShareOneTraceAsync(RunningPod scheduler)
     {
         using var server = new WebhookReceiver();
-        server.Answers.Enqueue(500);
-        server.Answers.Enqueue(500);
-        await RunAsync(scheduler, "call", "worker", new { kind = "http", url = $"{server.Address}?key={Secret}" }, attempts: 2);
+        server.StatusCodes.Enqueue(500);
+        server.StatusCodes.Enqueue(500);
+        await RunJobAsync(scheduler, "call", "worker", new { kind = "http", url = $"{server.Address}?key={Secret}" }, attempts: 2);
 
-        var root = await SpanAsync("call", "job call");
+        var root = await WaitForSpanAsync("call", "job call");
         var runs = collector.Spans.Where(span => span.Trace == root.Trace && span.Name == "run").ToList();
         Assert.True(root.Failed);
         Assert.Equal([("1", "500"), ("2", "500")], runs.Select(run => (run.Tags["dcron.attempt"], run.Tags["dcron.exit_code"])));
         Assert.Equal($"00-{root.Trace}-{runs[1].Id}-01", server.Headers["traceparent"]);
     }
 
-    private async Task HaveWhatDashboardAndRulesAskAsync(RunningPod scheduler, RunningPod worker)
+    private async Task AssertDashboardAndRuleMetricsExistAsync(RunningPod scheduler, RunningPod worker)
     {
-        await UntilAsync("the alert of the failure is tried", () => collector.Metrics.Contains((First, "dcron.alerts.tries")));
+        await UntilAsync("the alert of the failure is tried", () => collector.Metrics.Contains((FirstScheduler, "dcron.alerts.tries")));
         var (queries, lacking) = (ShippedQueries.All(), "");
         await Until.TrueAsync("nodes have all that the queries name", async () =>
         {
             var scraped = await scheduler.ScrapeAsync() + await worker.ScrapeAsync();
-            return (lacking = string.Join('\n', queries.SelectMany(one => ShippedQueries.Lacking(scraped, one.Query, one.Texts)))) is "";
+            return (lacking = string.Join('\n', queries.SelectMany(one => ShippedQueries.FindMissingSeries(scraped, one.Query, one.Texts)))) is "";
         }, () => lacking + Logs);
         Assert.Matches("""dcron_executions_ended_total\{[^}]*outcome="Failed"\} 1\b""", await scheduler.ScrapeAsync());
     }
 
     // The second scheduler node's address can only be discovered through Kubernetes.
-    private async Task<RunningPod> TraceAcrossTakeoverAsync(RunningPod first, RunningPod worker)
+    private async Task<RunningPod> TraceAcrossFailoverAsync(RunningPod first, RunningPod worker)
     {
         var gate = deployment.PathOf("gate");
         var command = $"echo {Secret}; until [ -e {gate} ]; do sleep 1; done; echo $TRACEPARENT >{gate}";
-        await RunAsync(first, "long", "worker", new { kind = "shell", command });
-        await SpanAsync("long", "persist");
-        await SpanAsync("long", "start");
+        await RunJobAsync(first, "long", "worker", new { kind = "shell", command });
+        await WaitForSpanAsync("long", "persist");
+        await WaitForSpanAsync("long", "start");
         Assert.Equal(0, await first.Process.TerminateAsync());
         await File.WriteAllTextAsync(gate, "");
-        var second = await StartSchedulerAsync(Second, worker);
+        var second = await StartSchedulerAsync(SecondScheduler, worker);
 
-        var (root, run) = (await SpanAsync("long", "job long"), await SpanAsync("long", "run"));
+        var (root, run) = (await WaitForSpanAsync("long", "job long"), await WaitForSpanAsync("long", "run"));
         Assert.Equal(("", "Succeeded", Worker), (root.Parent, root.Tags["dcron.outcome"], run.Tags["dcron.node"]));
         Assert.Equal(
-            [("arm", Worker), ("end", Second), ("persist", First), ("plan", First), ("run", Second), ("start", Worker)],
+            [("arm", Worker), ("end", SecondScheduler), ("persist", FirstScheduler), ("plan", FirstScheduler), ("run", SecondScheduler), ("start", Worker)],
             collector.Spans.Where(span => span.Trace == root.Trace && span.Parent == root.Id).Select(span => (span.Name, span.Node)).Distinct().Order());
         Assert.Equal($"00-{root.Trace}-{run.Id}-01\n", await File.ReadAllTextAsync(gate));
         return second;
     }
 
-    private async Task ShareOneCertificateAsync(RunningPod scheduler, RunningPod worker)
+    private async Task AssertExecutorsShareCertificateAsync(RunningPod scheduler, RunningPod worker)
     {
         variables.Clear();
-        string[] bySeeds = ["dcron.cluster.kubernetes.selector=", $"akka.cluster.seed-nodes=akka.tcp://dcron@localhost:{scheduler.Remoting}"];
-        var plain = Start(Executor, "dcron-executor-b", bySeeds);
+        string[] bySeeds = ["dcron.cluster.kubernetes.selector=", $"akka.cluster.seed-nodes=akka.tcp://dcron@localhost:{scheduler.RemotingPort}"];
+        var plain = StartPod(Executor, "dcron-executor-b", bySeeds);
         await UntilAsync("a second pod is taken in", plain.IsReadyAsync);
         Assert.True(await worker.IsReadyAsync());
         if (OperatingSystem.IsLinux()) Assert.DoesNotMatch("Kubernetes|OpenTelemetryProtocol", await File.ReadAllTextAsync($"/proc/{plain.Process.Id}/maps"));
@@ -159,28 +159,28 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
 
     private async Task<RunningPod> StartSchedulerAsync(string name, RunningPod worker)
     {
-        var pod = Start(Scheduler, name,
+        var pod = StartPod(Scheduler, name,
         [
             "dcron.limits.labels.\"pool=db\"=1", $"dcron.alerts.webhook.url={collector.Http}/away", "dcron.alerts.group-wait=1s",
             "dcron.scheduler.no-node-grace=4m", "dcron.scheduler.partitions=1",
         ]);
-        kubernetes.Pods = [MockKubernetes.Pod(Executor, worker.Remoting), MockKubernetes.Pod(Scheduler, pod.Remoting)];
+        kubernetes.Pods = [MockKubernetes.CreatePod(Executor, worker.RemotingPort), MockKubernetes.CreatePod(Scheduler, pod.RemotingPort)];
         await UntilAsync($"{name} has started", () => pod.Process.Log.Contains("dcron is ready"));
         await UntilAsync($"{name} is ready", async () => await pod.IsLiveAsync() && await pod.IsReadyAsync());
         await UntilAsync("it wants a token", async () => (await pod.Process.Http.GetAsync("/api/jobs")).StatusCode == HttpStatusCode.Unauthorized);
-        var token = await DcrondAsync(["admin-token", .. pod.Container.Args], pod.Container.Variables);
+        var token = await RunDcrondAsync(["admin-token", .. pod.Container.Args], pod.Container.Variables);
         pod.Process.Http.DefaultRequestHeaders.Authorization = new("Bearer", token.Out.Trim());
         await UntilAsync("the token counts", async () => (await pod.Process.Http.GetAsync("/api/jobs")).IsSuccessStatusCode);
         return pod;
     }
 
-    private RunningPod Start(V1PodTemplateSpec template, string name, string[] settings)
+    private RunningPod StartPod(V1PodTemplateSpec template, string name, string[] settings)
     {
         pods.Add(new RunningPod(deployment, template, name, variables, ["dcron.trust.nodes.member=executor", .. settings]));
         return pods[^1];
     }
 
-    private async Task RunAsync(RunningPod scheduler, string job, string on, object work, int attempts = 1)
+    private async Task RunJobAsync(RunningPod scheduler, string job, string on, object work, int attempts = 1)
     {
         var target = new { tags = new { @is = on } };
         await scheduler.Process.PutJobAsync(job, new { schedule = "@manually", work, target, retry = new { attempts, delay = "1s" } });
@@ -191,14 +191,14 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
     private Task PostAsync(RunningPod scheduler, string path) =>
         UntilAsync($"{path} is taken", async () => (await scheduler.Process.Http.PostAsJsonAsync(path, new { })).EnsureSuccessStatusCode().IsSuccessStatusCode);
 
-    private async Task<SeenSpan> SpanAsync(string job, string name)
+    private async Task<ReceivedSpan> WaitForSpanAsync(string job, string name)
     {
         var spans = collector.Spans.Where(span => span.Name == name && span.Tags["dcron.job"] == job);
         await UntilAsync($"the span {name} of {job} arrives", () => spans.Any());
         return spans.First();
     }
 
-    private Task UntilAsync(string phase, Func<bool> holds) => Until.TrueAsync(phase, holds, () => Logs);
+    private Task UntilAsync(string phase, Func<bool> condition) => Until.TrueAsync(phase, condition, () => Logs);
 
-    private Task UntilAsync(string phase, Func<Task<bool>> holds) => Until.TrueAsync(phase, holds, () => Logs);
+    private Task UntilAsync(string phase, Func<Task<bool>> condition) => Until.TrueAsync(phase, condition, () => Logs);
 }

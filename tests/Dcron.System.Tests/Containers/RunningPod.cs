@@ -12,11 +12,11 @@ internal sealed class RunningPod
 
     public RunningPod(Deployment deployment, V1PodTemplateSpec template, string name, Dictionary<string, string> variables, string[] settings)
     {
-        (Container, spec) = (deployment.Pod(template, name), template.Spec.Containers[0]);
+        (Container, spec) = (deployment.CreatePodContainer(template, name), template.Spec.Containers[0]);
         string[] moved =
         [
             // As in a real cluster, the advertised host name differs from the address that Kubernetes reports.
-            "akka.remote.dot-netty.tcp.public-hostname=localhost", "akka.remote.dot-netty.tcp.hostname=127.0.0.1", $"akka.remote.dot-netty.tcp.port={Remoting}",
+            "akka.remote.dot-netty.tcp.public-hostname=localhost", "akka.remote.dot-netty.tcp.hostname=127.0.0.1", $"akka.remote.dot-netty.tcp.port={RemotingPort}",
             "dcron.http.host=127.0.0.1", $"dcron.http.port={ports[1]}", "dcron.probes.host=127.0.0.1", $"dcron.probes.port={ports[2]}",
             "dcron.log.format=text", TestNode.ToleratesPauses, "dcron.client.timeout=60s",
         ];
@@ -32,15 +32,15 @@ internal sealed class RunningPod
 
     public TestNode Process { get; }
 
-    public int Remoting => ports[0];
+    public int RemotingPort => ports[0];
 
-    public async Task<bool> IsLiveAsync() => await PassesAsync(spec.StartupProbe.HttpGet) && await PassesAsync(spec.LivenessProbe.HttpGet);
+    public async Task<bool> IsLiveAsync() => await PassesProbeAsync(spec.StartupProbe.HttpGet) && await PassesProbeAsync(spec.LivenessProbe.HttpGet);
 
-    public Task<bool> IsReadyAsync() => PassesAsync(spec.ReadinessProbe.HttpGet);
+    public Task<bool> IsReadyAsync() => PassesProbeAsync(spec.ReadinessProbe.HttpGet);
 
     public Task<string> ScrapeAsync() => Process.Http.GetStringAsync($"http://127.0.0.1:{ports[2]}/metrics");
 
-    private async Task<bool> PassesAsync(V1HTTPGetAction probe)
+    private async Task<bool> PassesProbeAsync(V1HTTPGetAction probe)
     {
         var port = ports[Array.IndexOf(["remoting", "https", "probes"], probe.Port.Value)];
         using var answer = await Process.Http.GetAsync($"{probe.Scheme ?? "http"}://127.0.0.1:{port}{probe.Path}");

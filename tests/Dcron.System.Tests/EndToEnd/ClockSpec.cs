@@ -13,34 +13,34 @@ public sealed class ClockSpec
         await using var node = new OneNode();
         var clock = await StartAsync(node);
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
-        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.CreateJobDocument("* * * * * *"));
         await node.UntilAsync("four runs", () => runs.Read().Count >= 4);
         await node.Process.PutJobAsync("long", new { schedule = "@manually", timeout = "30m", work = new { kind = "shell", command = "sleep 600" } });
         var running = (await node.DcronAsync("job", "run", "long")).Out.Trim();
 
-        var forward = await PutAsync(node, clock, Hour);
+        var forward = await ShiftClockAsync(node, clock, Hour);
         await node.UntilAsync("runs of the hour ahead", () => runs.Read().Count(r => r.Due > forward) >= 4);
-        var back = await PutAsync(node, clock, TimeSpan.Zero);
+        var back = await ShiftClockAsync(node, clock, TimeSpan.Zero);
         // Due times of the hour ahead do not run again, so the job is idle until the clock catches up. Other jobs keep running.
-        await node.Process.PutJobAsync("new", runs.Document("* * * * * *"));
-        await node.UntilAsync("a run of a job that is new", () => Of("new").Count >= 1);
-        var served = Of(RunFile.Job).Count;
-        await node.UntilAsync("runs of a job that is new", () => Of("new").Count >= 4);
-        Assert.Equal(served, Of(RunFile.Job).Count);
+        await node.Process.PutJobAsync("new", runs.CreateJobDocument("* * * * * *"));
+        await node.UntilAsync("a run of a job that is new", () => GetRuns("new").Count >= 1);
+        var served = GetRuns(RunFile.Job).Count;
+        await node.UntilAsync("runs of a job that is new", () => GetRuns("new").Count >= 4);
+        Assert.Equal(served, GetRuns(RunFile.Job).Count);
         await node.UntilAsync("the list of jobs is live", async () => (await node.Process.GetAsync("/api/jobs?state=running")).GetProperty("total").GetInt32() >= 1);
         Assert.Equal("Null", (await node.Process.GetAsync($"/api/executions/{running}")).GetProperty("outcome").ValueKind.ToString());
 
         await node.DcronAsync("job", "delete", "new", "--yes");
-        await PutAsync(node, clock, Hour);
-        await node.UntilAsync("runs of the hour ahead go on", () => Of(RunFile.Job).Count >= served + 4);
-        var accounting = await node.Process.GetAsync($"/api/jobs/{RunFile.Job}/accounting?from={Text(back.AddMinutes(-1))}&to={Text(forward.AddMinutes(1))}");
-        var ticks = Of(RunFile.Job);
+        await ShiftClockAsync(node, clock, Hour);
+        await node.UntilAsync("runs of the hour ahead go on", () => GetRuns(RunFile.Job).Count >= served + 4);
+        var accounting = await node.Process.GetAsync($"/api/jobs/{RunFile.Job}/accounting?from={FormatTime(back.AddMinutes(-1))}&to={FormatTime(forward.AddMinutes(1))}");
+        var ticks = GetRuns(RunFile.Job);
         Assert.Equal(ticks.Count, ticks.Select(r => r.Due).Distinct().Count());
         foreach (var entry in accounting.GetProperty("items").EnumerateArray())
             if (entry.TryGetProperty("startedAt", out var started) && started.ValueKind == System.Text.Json.JsonValueKind.String)
                 Assert.True(started.GetDateTimeOffset() >= entry.GetProperty("due").GetDateTimeOffset(), $"Early: {entry}\n{node.Process.Log}");
 
-        List<RunFile.Line> Of(string job) => [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
+        List<RunFile.Line> GetRuns(string job) => [.. runs.Read().Where(r => r.Execution.StartsWith(job + ".", StringComparison.Ordinal))];
     }
 
     // Simulates a suspended machine by stopping the process while its clock advances.
@@ -50,18 +50,18 @@ public sealed class ClockSpec
         await using var node = new OneNode();
         var clock = await StartAsync(node);
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
-        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *", "skip"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.CreateJobDocument("* * * * * *", "skip"));
         await node.UntilAsync("four runs", () => runs.Read().Count >= 4);
 
         await node.Process.SignalAsync("STOP");
         var slept = TimeProvider.System.GetUtcNow();
-        var woke = clock.Put(2 * Hour);
+        var woke = clock.SetOffset(2 * Hour);
         await node.Process.SignalAsync("CONT");
         await node.UntilAsync("runs after the sleep", () => runs.Read().Count(r => r.Due > woke) >= 4);
 
         // A run less than a minute late is not a misfire, and one run may have been starting at the suspend.
         Assert.DoesNotContain(runs.Read(), r => r.Due > slept.AddSeconds(2) && r.Due < woke.AddSeconds(-61));
-        Assert.All(await runs.UnrunAsync(node.Process, () => node.Process.Log), e => Assert.Contains("misfire", e.GetProperty("reason").GetString()));
+        Assert.All(await runs.FindMissingRunsAsync(node.Process, () => node.Process.Log), e => Assert.Contains("misfire", e.GetProperty("reason").GetString()));
     }
 
     private static async Task<ShiftedClock> StartAsync(OneNode node)
@@ -73,9 +73,9 @@ public sealed class ClockSpec
     }
 
     // The process reads the clock file once a second. The Date header of its responses shows when it has.
-    private static async Task<DateTimeOffset> PutAsync(OneNode node, ShiftedClock clock, TimeSpan from)
+    private static async Task<DateTimeOffset> ShiftClockAsync(OneNode node, ShiftedClock clock, TimeSpan offset)
     {
-        var now = clock.Put(from);
+        var now = clock.SetOffset(offset);
         await node.UntilAsync("the node sees its clock", async () =>
         {
             using var answer = await node.Process.Http.GetAsync("/health");
@@ -84,5 +84,5 @@ public sealed class ClockSpec
         return now;
     }
 
-    private static string Text(DateTimeOffset at) => at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
+    private static string FormatTime(DateTimeOffset at) => at.ToString("yyyy-MM-dd'T'HH:mm:ss'Z'", CultureInfo.InvariantCulture);
 }

@@ -30,13 +30,13 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
     private async Task Every_line_becomes_the_right_job_and_a_second_import_changes_nothing()
     {
         var files = DebianCrontabs.SystemFiles();
-        foreach (var file in files) await EveryLineIsImportedOrReportedAsync(file);
+        foreach (var file in files) await AssertEveryLineIsImportedOrReportedAsync(file);
         var count = files.Sum(f => DebianCrontabs.JobLines(f).Count);
 
         foreach (var file in files) Assert.Equal(DebianCrontabs.JobLines(file).Count, (await ImportAsync(file)).GetProperty("created").GetInt32());
         var jobs = (await node.DcronAsync("job", "list", "-o", "json")).Json.EnumerateArray().ToList();
         Assert.Equal(count, jobs.Count);
-        foreach (var line in DebianCrontabs.KnownLines) await IsAsKnownAsync(line, jobs);
+        foreach (var line in DebianCrontabs.KnownLines) await AssertJobMatchesLineAsync(line, jobs);
 
         foreach (var file in files) Assert.Equal(DebianCrontabs.JobLines(file).Count, (await ImportAsync(file)).GetProperty("unchanged").GetInt32());
         var export = (await node.DcronAsync("crontab", "export", "--system")).Out;
@@ -69,44 +69,44 @@ public sealed class DebianCrontabsSpec : IAsyncLifetime
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (kept.ExitCode, kept.Out));
         Assert.Equal(4, kept.ErrorLines.Count(l => l.Contains("not imported: line ", StringComparison.Ordinal)));
         var jobs = (await node.DcronAsync("job", "list", "-o", "json")).Json.EnumerateArray().ToList();
-        Assert.Equal(["good", "good too"], jobs.Select(Command).Order());
-        await node.DcronAsync(["job", "delete", .. jobs.Select(job => Text(job, "name")), "--yes"]);
+        Assert.Equal(["good", "good too"], jobs.Select(GetCommand).Order());
+        await node.DcronAsync(["job", "delete", .. jobs.Select(job => GetString(job, "name")), "--yes"]);
         await node.UntilAsync("the node is empty", async () => (await node.DcronAsync("job", "list", "-o", "json")).Json.GetArrayLength() == 0);
     }
 
-    private async Task EveryLineIsImportedOrReportedAsync(string file)
+    private async Task AssertEveryLineIsImportedOrReportedAsync(string file)
     {
-        var plan = (await node.DcronAsync("crontab", "import", "--system", Full(file), "--dry-run", "-o", "json")).Json;
+        var plan = (await node.DcronAsync("crontab", "import", "--system", GetFullPath(file), "--dry-run", "-o", "json")).Json;
         var named = plan.GetProperty("jobs").EnumerateArray().Concat(plan.GetProperty("notes").EnumerateArray()).Select(e => e.GetProperty("line").GetInt32());
         Assert.Equal(DebianCrontabs.JobLines(file).Select(l => l.Number), named.Distinct().Order());
     }
 
-    private async Task<JsonElement> ImportAsync(string file) => (await node.DcronAsync("crontab", "import", "--system", Full(file), "-o", "json")).Json;
+    private async Task<JsonElement> ImportAsync(string file) => (await node.DcronAsync("crontab", "import", "--system", GetFullPath(file), "-o", "json")).Json;
 
-    private async Task IsAsKnownAsync(DebianCrontabs.Line line, IReadOnlyList<JsonElement> jobs)
+    private async Task AssertJobMatchesLineAsync(DebianCrontabs.Line line, IReadOnlyList<JsonElement> jobs)
     {
-        var job = Assert.Single(jobs, j => Text(j, "schedule") == line.Schedule && Command(j).StartsWith(line.Command, StringComparison.Ordinal));
+        var job = Assert.Single(jobs, j => GetString(j, "schedule") == line.Schedule && GetCommand(j).StartsWith(line.Command, StringComparison.Ordinal));
         var work = job.GetProperty("work");
-        Assert.Contains(DebianCrontabs.JobLines(line.File), l => l.Text.Replace("\\%", "%", StringComparison.Ordinal).EndsWith(Command(job), StringComparison.Ordinal));
-        Assert.Equal("root", Text(work, "user"));
-        Assert.Equal(line.PathVariable, work.TryGetProperty("environment", out var variables) ? Text(variables, "PATH") : null);
+        Assert.Contains(DebianCrontabs.JobLines(line.File), l => l.Text.Replace("\\%", "%", StringComparison.Ordinal).EndsWith(GetCommand(job), StringComparison.Ordinal));
+        Assert.Equal("root", GetString(work, "user"));
+        Assert.Equal(line.PathVariable, work.TryGetProperty("environment", out var variables) ? GetString(variables, "PATH") : null);
 
         var before = TimeProvider.System.GetUtcNow();
-        var next = (await node.DcronAsync("job", "next", Text(job, "name"), "--count", "3")).OutLines.Select(DateTimeOffset.Parse).ToArray();
+        var next = (await node.DcronAsync("job", "next", GetString(job, "name"), "--count", "3")).OutLines.Select(DateTimeOffset.Parse).ToArray();
         Assert.True(
-            next.SequenceEqual(Minutes(before).Where(line.Due).Take(3)) || next.SequenceEqual(Minutes(TimeProvider.System.GetUtcNow()).Where(line.Due).Take(3)),
+            next.SequenceEqual(MinutesAfter(before).Where(line.Due).Take(3)) || next.SequenceEqual(MinutesAfter(TimeProvider.System.GetUtcNow()).Where(line.Due).Take(3)),
             $"{line.File}, {line.Schedule}: next due times are {string.Join(", ", next)}");
     }
 
-    private static IEnumerable<DateTimeOffset> Minutes(DateTimeOffset after)
+    private static IEnumerable<DateTimeOffset> MinutesAfter(DateTimeOffset after)
     {
         var minute = new DateTimeOffset(after.Year, after.Month, after.Day, after.Hour, after.Minute, 0, TimeSpan.Zero);
         while (true) yield return minute = minute.AddMinutes(1);
     }
 
-    private static string Full(string file) => Path.Combine(DebianCrontabs.Folder, file);
+    private static string GetFullPath(string file) => Path.Combine(DebianCrontabs.Folder, file);
 
-    private static string Text(JsonElement element, string property) => element.GetProperty(property).GetString()!;
+    private static string GetString(JsonElement element, string property) => element.GetProperty(property).GetString()!;
 
-    private static string Command(JsonElement job) => Text(job.GetProperty("work"), "command");
+    private static string GetCommand(JsonElement job) => GetString(job.GetProperty("work"), "command");
 }

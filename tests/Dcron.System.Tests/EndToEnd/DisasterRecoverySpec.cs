@@ -21,29 +21,29 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     [Fact]
     public async Task One_command_restores_the_cluster_paused_and_nothing_runs_twice()
     {
-        Done(await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts]));
+        AssertSucceeded(await machine.InitAsync(["--store", "etcd", "--set", "dcron.scheduler.arm-ahead=1s", .. etcdPorts]));
         await machine.StartAsync();
-        Done(await machine.DcronAsync("job apply -f -", $$"""
+        AssertSucceeded(await machine.DcronAsync("job apply -f -", $$"""
             {"name": "tick", "schedule": "* * * * * *", "misfire": {"policy": "all"},
              "work": {"kind": "shell", "command": "echo $DCRON_DUE_TIME $DCRON_EXECUTION_ID $DCRON_ATTEMPT $DCRON_NODE >> '{{Runs.Path}}'"} }
             """));
-        await RunsAgainAsync(1);
+        await UntilMoreRunsAsync(1);
         var snapshot = await TakeSnapshotAsync();
-        await RunsAgainAsync(4);
+        await UntilMoreRunsAsync(4);
         var cluster = machine.Config.Trust!.Identity.Cluster;
         await LoseMachineAsync();
         var ranBefore = Runs.Read();
 
         Restore("trust", "node.conf");
-        Done(await machine.DcrondAsync("store", "recover", "--data-dir", machine.Data, "--snapshot", snapshot, "--paused", "--yes"));
+        AssertSucceeded(await machine.DcrondAsync("store", "recover", "--data-dir", machine.Data, "--snapshot", snapshot, "--paused", "--yes"));
         await machine.StartAsync();
 
         Assert.Equal(cluster, (await machine.LoadAsync()).Trust!.Identity.Cluster);
         await machine.UntilAsync("has recorded the pause", () => Task.FromResult(!File.Exists(Path.Combine(machine.Data, "n1.rollback"))));
-        Assert.Contains("the store was restored", Done(await machine.DcronAsync("cluster show")), StringComparison.Ordinal);
+        Assert.Contains("the store was restored", AssertSucceeded(await machine.DcronAsync("cluster show")), StringComparison.Ordinal);
         Assert.Equal(ranBefore, Runs.Read());
-        Done(await machine.DcronAsync("cluster resume"));
-        await RunsAgainAsync(1);
+        AssertSucceeded(await machine.DcronAsync("cluster resume"));
+        await UntilMoreRunsAsync(1);
         Assert.Distinct(Runs.Read().Select(run => run.Due));
         await machine.UntilAsync("explains the missing window", async () =>
             (await machine.DcronAsync($"job why tick {ranBefore[^1].Due.UtcDateTime:s}Z")).Out.Contains("rolled back", StringComparison.Ordinal));
@@ -54,7 +54,7 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     [InlineData("trust", "node.conf")]
     public async Task Recovery_on_a_new_address_keeps_the_settings_of_the_lost_node(params string[] kept)
     {
-        Done(await machine.InitAsync(["--store", "etcd", .. etcdPorts]));
+        AssertSucceeded(await machine.InitAsync(["--store", "etcd", .. etcdPorts]));
         var before = await machine.LoadAsync();
         Directory.Move(machine.Data, Backup);
         string[] recover = ["store", "recover", "--data-dir", machine.Data, "--snapshot", "none.db", "--address", "127.0.0.2", "--yes"];
@@ -74,9 +74,9 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     {
         string[] mark = ["store", "mark-restored", "--data-dir", machine.Data, "--paused", "--catch-up"];
         Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync(mark)).ExitCode);
-        Done(await machine.InitAsync());
+        AssertSucceeded(await machine.InitAsync());
 
-        Done(await machine.DcrondAsync(mark));
+        AssertSucceeded(await machine.DcrondAsync(mark));
 
         Assert.True(DcronSettings.From((await machine.LoadAsync()).Hocon).RollbackFile!.Read() is { CatchUp: true, Paused: true });
     }
@@ -84,11 +84,11 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await machine.StopAsync();
-        await EtcdProcess.StopLeftAsync(new StoreFolder(machine.Data));
+        await EtcdProcess.StopOrphanAsync(new StoreFolder(machine.Data));
         await machine.DisposeAsync();
     }
 
-    private Task RunsAgainAsync(int times)
+    private Task UntilMoreRunsAsync(int times)
     {
         var before = Runs.Read().Count;
         return Until.TrueAsync("the job runs", () => Runs.Read().Count >= before + times, () => machine.Log);
@@ -97,12 +97,12 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     // Takes the daily snapshot immediately, and stores it outside the data directory.
     private async Task<string> TakeSnapshotAsync()
     {
-        var (settings, cancel) = (ManagedEtcdSettings.Of((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);
+        var (settings, cancel) = (ManagedEtcdSettings.From((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
         var elsewhere = new ManagedEtcdSettings(new StoreFolder(machine.Home), "etcd", settings.Host, settings.ClientPort, settings.PeerPort, Snapshots: 1);
         var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
-        await upkeep.SnapshotAsync((await admin.LookAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
-        return Assert.Single(EtcdMaintenance.SnapshotsIn(elsewhere.Folder));
+        await upkeep.SnapshotAsync((await admin.ListMembersAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
+        return Assert.Single(EtcdMaintenance.ListSnapshots(elsewhere.Folder));
     }
 
     private async Task LoseMachineAsync()

@@ -97,7 +97,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     [Fact]
     public async Task Every_metric_of_Dcron_is_documented()
     {
-        var page = Page.Of("docs/reference/metrics.md").Text;
+        var page = Page.Load("docs/reference/metrics.md").Text;
         // A histogram is only exported after its first value, and the node may not have run a job yet.
         await PostAsync("/v1/jobs", """{"name":"measured","schedule":"@manually","executor":"shell","executor_config":{"command":"true"}}""", 201);
         var scraped = await Until.SeenAsync(

@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class EtcdClusterSpec : IAsyncDisposable
 {
     // The default of dcron.scheduler.arm-ahead is 15 s.
-    private static readonly TimeSpan WithinArmed = TimeSpan.FromSeconds(10), BeyondArmed = TimeSpan.FromSeconds(17);
+    private static readonly TimeSpan WithinArmAhead = TimeSpan.FromSeconds(10), BeyondArmAhead = TimeSpan.FromSeconds(17);
 
     private EtcdServers etcd = null!;
     private ThreeNodes cluster = null!;
@@ -25,26 +25,26 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
 
         // Any node can start the cluster again, not only the one that ran last.
         await last.KillAsync();
-        second.Restart(InProcessNode.Of);
+        second.Restart(InProcessNode.FromCommand);
         await second.UntilReadyAsync();
-        third.Restart(InProcessNode.Of);
-        last.Restart(InProcessNode.Of);
+        third.Restart(InProcessNode.FromCommand);
+        last.Restart(InProcessNode.FromCommand);
         await cluster.UntilAllUpAsync();
         await UntilRunAfterAsync(Now);
-        await LostAsync(second);
+        await AssertMissingRunsAreLostAsync(second);
     }
 
     [Fact]
     public async Task With_a_lease_one_of_two_nodes_survives_losing_the_lowest_address_node()
     {
-        await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ArmsBriefly);
+        await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ShortArmAheadSetting);
         var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
-        Assert.Equal(first.Name, (await cluster.SchedulerAsync()).Name);
+        Assert.Equal(first.Name, (await cluster.GetActiveSchedulerAsync()).Name);
 
         await FailOverAsync(second, first.KillAsync);
 
-        await UntilRunAfterAsync(Now + ThreeNodes.BeyondArmed);
-        await LostAsync(second);
+        await UntilRunAfterAsync(Now + ThreeNodes.BeyondArmAhead);
+        await AssertMissingRunsAreLostAsync(second);
         Assert.False(second.HasExited);
     }
 
@@ -58,7 +58,7 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     {
         etcd = await EtcdServers.StartAsync(members);
         cluster = await ThreeNodes.StartOnEtcdAsync(etcd, nodes, config, settings);
-        await cluster.Nodes[0].PutJobAsync(RunFile.Job, Runs.Document("* * * * * *"));
+        await cluster.Nodes[0].PutJobAsync(RunFile.Job, Runs.CreateJobDocument("* * * * * *"));
         await Until.TrueAsync("three runs", () => Runs.Read().Count >= 3, () => cluster.AllLogs);
     }
 
@@ -66,24 +66,24 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     {
         for (var member = 0; member < 3; member++) await etcd.KillAsync(member);
         var killed = Now;
-        await UntilRunAfterAsync(killed + WithinArmed);
+        await UntilRunAfterAsync(killed + WithinArmAhead);
         for (var member = 0; member < 3; member++) etcd.Start(member);
 
-        await UntilRunAfterAsync(killed + BeyondArmed);
-        var unrun = await Runs.UnrunAsync(cluster.Nodes[0], () => cluster.AllLogs);
+        await UntilRunAfterAsync(killed + BeyondArmAhead);
+        var unrun = await Runs.FindMissingRunsAsync(cluster.Nodes[0], () => cluster.AllLogs);
         Assert.True(unrun.Count == 0, $"Not run: {string.Join("; ", unrun)}\n{cluster.AllLogs}");
         Assert.All(cluster.Nodes, node => Assert.False(node.HasExited));
     }
 
     private async Task KillTheSchedulerAndTheLeaderOfEtcdAsync()
     {
-        var (victim, leader) = (await cluster.SchedulerAsync(), await etcd.LeaderAsync());
+        var (victim, leader) = (await cluster.GetActiveSchedulerAsync(), await etcd.WaitForLeaderAsync());
         var survivor = cluster.Nodes.First(node => node != victim);
 
         var killed = await FailOverAsync(survivor, () => Task.WhenAll(victim.KillAsync(), etcd.KillAsync(leader)));
 
-        await UntilRunAfterAsync(killed + BeyondArmed);
-        Assert.All(await LostAsync(survivor), node => Assert.Equal(victim.Name, node));
+        await UntilRunAfterAsync(killed + BeyondArmAhead);
+        Assert.All(await AssertMissingRunsAreLostAsync(survivor), node => Assert.Equal(victim.Name, node));
         etcd.Start(leader);
         victim.Restart();
         await victim.UntilReadyAsync();
@@ -92,15 +92,15 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
 
     private async Task<(TestNode Survivor, TestNode Second, TestNode Scheduler)> OneNodeContinuesAloneAsync()
     {
-        var scheduler = await cluster.SchedulerAsync();
+        var scheduler = await cluster.GetActiveSchedulerAsync();
         var survivor = cluster.Nodes.Last(node => node != scheduler);
         var second = cluster.Nodes.Single(node => node != scheduler && node != survivor);
-        List<string> expected = [.. await RemovedAsync(survivor), scheduler.Name, second.Name];
+        List<string> expected = [.. await GetDownedNodesAsync(survivor), scheduler.Name, second.Name];
 
         await FailOverAsync(survivor, () => Task.WhenAll(scheduler.KillAsync(), second.KillAsync()));
 
         // If the survivor is older than the second node, its term can begin before that node is removed.
-        var removed = await Until.SeenAsync("two more nodes are removed", () => RemovedAsync(survivor), nodes => nodes.Count >= expected.Count);
+        var removed = await Until.SeenAsync("two more nodes are removed", () => GetDownedNodesAsync(survivor), nodes => nodes.Count >= expected.Count);
         Assert.Equal(expected.Order(), removed.Order());
         return (survivor, second, scheduler);
     }
@@ -108,22 +108,22 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     /// <returns>The time of the kill.</returns>
     private async Task<DateTimeOffset> FailOverAsync(TestNode survivor, Func<Task> kill)
     {
-        var term = await cluster.TermAsync(survivor);
+        var term = await cluster.GetTermAsync(survivor);
         await kill();
         var killed = Now;
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(survivor) > term, () => cluster.AllLogs);
+        await Until.TrueAsync($"a term above {term}", async () => await cluster.GetTermAsync(survivor) > term, () => cluster.AllLogs);
         return killed;
     }
 
     /// <summary>Asserts that every due time that did not run is recorded as lost, and returns the nodes that lost them.</summary>
-    private async Task<List<string?>> LostAsync(TestNode asked)
+    private async Task<List<string?>> AssertMissingRunsAreLostAsync(TestNode asked)
     {
-        var unrun = await Runs.UnrunAsync(asked, () => cluster.AllLogs);
+        var unrun = await Runs.FindMissingRunsAsync(asked, () => cluster.AllLogs);
         Assert.All(unrun, due => Assert.Equal("Lost", due.GetProperty("outcome").GetString()));
         return [.. unrun.Select(due => due.GetProperty("node").GetString())];
     }
 
-    private static async Task<List<string>> RemovedAsync(TestNode asked) =>
+    private static async Task<List<string>> GetDownedNodesAsync(TestNode asked) =>
     [
         .. from change in (await asked.GetAsync("/api/cluster")).GetProperty("membership").GetProperty("changes").EnumerateArray()
            where change.GetProperty("change").ValueEquals("taken-out")

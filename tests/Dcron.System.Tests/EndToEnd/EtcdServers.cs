@@ -24,7 +24,7 @@ public sealed class EtcdServers : IAsyncDisposable
         try
         {
             for (var i = 0; i < count; i++) servers.Start(i);
-            foreach (var member in servers.members) await member.ReadyAsync();
+            foreach (var member in servers.members) await member.UntilReadyAsync();
             return servers;
         }
         catch
@@ -41,7 +41,7 @@ public sealed class EtcdServers : IAsyncDisposable
     public Task KillAsync(int member) => members[member].KillAsync();
 
     /// <summary>Returns the leader's index. Waits if an election is in progress, which happens on a busy machine.</summary>
-    public async Task<int> LeaderAsync()
+    public async Task<int> WaitForLeaderAsync()
     {
         var leader = -1;
         await Until.TrueAsync("a member of etcd leads", async () => (leader = await FindLeaderAsync()) >= 0);

@@ -30,7 +30,7 @@ public sealed class FireCostSpec
         await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 45_000, 4000);
     }
 
-    private static async Task AssertCostAsync(int count, Func<int, object> job, int mostAllocated, int mostWritten)
+    private static async Task AssertCostAsync(int count, Func<int, object> job, int maxAllocated, int maxWritten)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
         var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-cost-").FullName, FreePorts.Next(2));
@@ -38,19 +38,19 @@ public sealed class FireCostSpec
         {
             // Compress the history from the first result on, as under sustained load.
             string[] packed = ["dcron.history.pack-above=0"];
-            await using var node = TestNode.Start("cost", ports[0], ports[1], folder, packed, TestNode.Conf("single.conf"));
+            await using var node = TestNode.Start("cost", ports[0], ports[1], folder, packed, TestNode.ConfigPath("single.conf"));
             await node.UntilReadyAsync();
             var jobs = Enumerable.Range(0, count).Select(job);
             (await node.Http.PostAsJsonAsync("/api/jobs:apply", jobs)).EnsureSuccessStatusCode();
 
-            var before = await CountAsync(node, (await CountAsync(node, 0)).Fires + (WarmUpRounds * count));
-            var after = await CountAsync(node, before.Fires + (MeasuredRounds * count));
+            var before = await ReadCountersAsync(node, (await ReadCountersAsync(node, 0)).Fires + (WarmUpRounds * count));
+            var after = await ReadCountersAsync(node, before.Fires + (MeasuredRounds * count));
 
             var fires = after.Fires - before.Fires;
             var (allocated, written) = ((after.Allocated - before.Allocated) / fires, (after.Written - before.Written) / fires);
             TestContext.Current.TestOutputHelper!.WriteLine($"a fire allocates {allocated:0} bytes and writes {written:0}");
-            Assert.InRange(allocated, 1, mostAllocated);
-            Assert.InRange(written, 1, mostWritten);
+            Assert.InRange(allocated, 1, maxAllocated);
+            Assert.InRange(written, 1, maxWritten);
         }
         finally
         {
@@ -59,20 +59,20 @@ public sealed class FireCostSpec
     }
 
     // Waits for a minimum number of runs. Written counts the bytes passed to system calls, regardless of the file system.
-    private static async Task<(double Fires, double Allocated, double Written)> CountAsync(TestNode node, double least)
+    private static async Task<(double Fires, double Allocated, double Written)> ReadCountersAsync(TestNode node, double minFires)
     {
-        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
+        using var timeout = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
         // Poll rarely, because the responses add to the counters.
         using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System);
         while (true)
         {
             var metrics = (await node.Http.GetStringAsync("/metrics")).Split('\n');
-            if (Sum(metrics, "dcron_attempts_ended_total") is var fires && fires >= least)
-                return (fires, Sum(metrics, "dotnet_gc_heap_total_allocated_bytes"), Sum(await File.ReadAllLinesAsync($"/proc/{node.Id}/io"), "wchar:"));
-            await pace.WaitForNextTickAsync(patience.Token);
+            if (SumValues(metrics, "dcron_attempts_ended_total") is var fires && fires >= minFires)
+                return (fires, SumValues(metrics, "dotnet_gc_heap_total_allocated_bytes"), SumValues(await File.ReadAllLinesAsync($"/proc/{node.Id}/io"), "wchar:"));
+            await pace.WaitForNextTickAsync(timeout.Token);
         }
     }
 
-    private static double Sum(string[] lines, string name) =>
+    private static double SumValues(string[] lines, string name) =>
         lines.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
 }

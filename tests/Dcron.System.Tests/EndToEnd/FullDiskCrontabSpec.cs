@@ -5,7 +5,7 @@ namespace Dcron.SystemTests.EndToEnd;
 /// <summary>A node whose data directory is a small, full file system in a private mount namespace. One of its crontab lines frees the space.</summary>
 public sealed class FullDiskCrontabSpec : IAsyncDisposable
 {
-    private const string Machine = """
+    private const string MachineScript = """
         mkdir data && mount -t tmpfs -o size=32m full data && mount -t tmpfs memory /dev/shm || exit
         cat /dev/zero >data/filler
         "$@" &
@@ -33,26 +33,26 @@ public sealed class FullDiskCrontabSpec : IAsyncDisposable
 
             """);
         await using var node = new Command(
-            "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", Machine, "sh", "dotnet", TestNode.Program,
+            "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", MachineScript, "sh", "dotnet", TestNode.Program,
             "--set", $"dcron.crontabs.system={folder}/crontab", "--set", $"dcron.data-dir={folder}/data", "--set", "dcron.executor.orphans=adopt",
             "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}")
         { Folder = folder }.Start();
 
-        await node.SaysAsync("Lines still run");
-        await Until.TrueAsync("the line runs", () => Runs.Length >= 3, () => node.Said);
+        await node.WaitForOutputAsync("Lines still run");
+        await Until.TrueAsync("the line runs", () => Runs.Length >= 3, () => node.CombinedOutput);
         await File.WriteAllTextAsync($"{folder}/gate", "");
 
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
         await Until.TrueAsync(
             "the first run is in the history",
-            async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n", () => node.Said);
+            async () => await http.GetStringAsync($"/api/executions/{Runs[0]}/output") == "cleaning\n", () => node.CombinedOutput);
 
         await File.WriteAllTextAsync($"{folder}/restart", "");
-        await Until.TrueAsync("the disk is read-only", () => File.Exists($"{folder}/read-only"), () => node.Said);
+        await Until.TrueAsync("the disk is read-only", () => File.Exists($"{folder}/read-only"), () => node.CombinedOutput);
         var before = Runs.Length;
-        await Until.TrueAsync("the line runs again", () => Runs.Length >= before + 3, () => node.Said);
+        await Until.TrueAsync("the line runs again", () => Runs.Length >= before + 3, () => node.CombinedOutput);
 
-        await node.SaysAsync("Commands adopted from a previous process");
+        await node.WaitForOutputAsync("Commands adopted from a previous process");
         Assert.Single(await File.ReadAllLinesAsync($"{folder}/long"));
         Assert.Distinct(Runs);
     }

@@ -25,7 +25,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
         Assert.Equal(3, runs.Length);
 
         await node.Process.PutJobAsync("report", new { schedule = "0 0 29 2 *", work, history = new { keep = 1 } });
-        clock.Put(TimeSpan.FromMinutes(1));
+        clock.SetOffset(TimeSpan.FromMinutes(1));
 
         await Until.TrueAsync("the history is trimmed", async () => (await RunsAsync()).Length < 3, () => node.Process.Log);
         Assert.Equal(runs[..1], await RunsAsync());
@@ -55,7 +55,7 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
 
         const string warning = "The history reached dcron.history.sql.max-size, and older output or runs of noisy were removed";
         await node.UntilAsync("the log warns", () => node.Process.Log.Contains(warning, StringComparison.Ordinal));
-        await node.UntilAsync("doctor warns", async () => WarnsOf(await node.TryDcronAsync("doctor"), warning));
+        await node.UntilAsync("doctor warns", async () => HasHistoryWarning(await node.TryDcronAsync("doctor"), warning));
         Assert.Contains("[output removed: ", await node.Process.Http.GetStringAsync($"/api/executions/{oldest}/output"), StringComparison.Ordinal);
     }
 
@@ -72,11 +72,11 @@ public sealed class HistoryGrowthSpec : IAsyncDisposable
 
         await Until.TrueAsync(
             "doctor warns",
-            async () => WarnsOf(await ProgramRun.OfDcronAsync($"http://127.0.0.1:{ports[0]}", "", "doctor"), $"The disk of {folder}/data/history.db has only"),
-            () => node.Said);
+            async () => HasHistoryWarning(await ProgramRun.RunDcronAsync($"http://127.0.0.1:{ports[0]}", "", "doctor"), $"The disk of {folder}/data/history.db has only"),
+            () => node.CombinedOutput);
     }
 
-    private static bool WarnsOf(ProgramRun doctor, string text) =>
+    private static bool HasHistoryWarning(ProgramRun doctor, string text) =>
         doctor.OutLines.Where(line => line.Contains(text, StringComparison.Ordinal))
             .Any(line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries) is ["history", "warning", ..]);
 }

@@ -6,16 +6,16 @@ namespace Dcron.SystemTests.EndToEnd;
 [Collection(OneNodeCollection.Name)]
 public sealed class JobRunsSpec(OneNode node)
 {
-    private const string Never = "@manually";
+    private const string ManualSchedule = "@manually";
 
     [Fact]
     public async Task A_job_gets_its_identity_in_environment_variables()
     {
-        await node.Process.PutJobAsync("who", Shell("env | grep ^DCRON_"));
+        await node.Process.PutJobAsync("who", ShellJob("env | grep ^DCRON_"));
 
         var execution = await node.RunJobAsync("who");
 
-        var seen = Output(execution).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split('=', 2)).ToDictionary(p => p[0], p => p[1]);
+        var seen = GetOutput(execution).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(l => l.Split('=', 2)).ToDictionary(p => p[0], p => p[1]);
         Assert.Equal(
             new Dictionary<string, string>
             {
@@ -33,7 +33,7 @@ public sealed class JobRunsSpec(OneNode node)
     public async Task A_scheduled_job_gets_its_due_time_and_never_starts_early()
     {
         var file = Path.Combine(node.Directory, "scheduled");
-        await node.Process.PutJobAsync("scheduled", Shell($"echo $DCRON_TRIGGER $DCRON_DUE_TIME $(date +%s.%N) >> {file}", "* * * * * *"));
+        await node.Process.PutJobAsync("scheduled", ShellJob($"echo $DCRON_TRIGGER $DCRON_DUE_TIME $(date +%s.%N) >> {file}", "* * * * * *"));
         List<string[]> lines = [];
         // A slow run may write its line after the next one, so wait until there is no gap.
         await node.UntilAsync("five runs, each due a second after the one before", () =>
@@ -54,7 +54,7 @@ public sealed class JobRunsSpec(OneNode node)
     {
         await node.Process.PutJobAsync("third-time-lucky", new
         {
-            schedule = Never,
+            schedule = ManualSchedule,
             work = new { kind = "shell", command = "echo attempt $DCRON_ATTEMPT; test $DCRON_ATTEMPT -eq 3 || exit 9" },
             retry = new { attempts = 5, delay = "1s", backoff = 1 },
         });
@@ -63,7 +63,7 @@ public sealed class JobRunsSpec(OneNode node)
 
         Assert.Equal("Succeeded", execution.GetProperty("outcome").GetString());
         var attempts = execution.GetProperty("attempts").EnumerateArray().ToList();
-        Assert.Equal([(1, "Failed", 9), (2, "Failed", 9), (3, "Succeeded", 0)], attempts.Select(a => (Number(a, "number"), a.GetProperty("outcome").GetString()!, Number(a, "exitCode"))));
+        Assert.Equal([(1, "Failed", 9), (2, "Failed", 9), (3, "Succeeded", 0)], attempts.Select(a => (GetInt32(a, "number"), a.GetProperty("outcome").GetString()!, GetInt32(a, "exitCode"))));
         Assert.Equal(["attempt 1\n", "attempt 2\n", "attempt 3\n"], attempts.Select(a => a.GetProperty("output").GetString()!));
         var starts = attempts.Select(a => a.GetProperty("startedAt").GetDateTimeOffset()).ToList();
         Assert.All(starts.Zip(starts.Skip(1), (one, next) => next - one), pause => Assert.True(pause >= TimeSpan.FromSeconds(1), $"{pause}"));
@@ -74,7 +74,7 @@ public sealed class JobRunsSpec(OneNode node)
     {
         await node.Process.PutJobAsync("hopeless", new
         {
-            schedule = Never, work = new { kind = "shell", arguments = new[] { "sh", "-c", "exit 4" } }, retry = new { attempts = 2, delay = "1s" },
+            schedule = ManualSchedule, work = new { kind = "shell", arguments = new[] { "sh", "-c", "exit 4" } }, retry = new { attempts = 2, delay = "1s" },
         });
 
         var execution = await node.RunJobAsync("hopeless");
@@ -87,7 +87,7 @@ public sealed class JobRunsSpec(OneNode node)
     public async Task Streams_the_output_of_a_running_job()
     {
         var go = Path.Combine(node.Directory, "go");
-        await node.Process.PutJobAsync("talks", Shell($"echo first; until test -e {go}; do sleep 0.1; done; echo last"));
+        await node.Process.PutJobAsync("talks", ShellJob($"echo first; until test -e {go}; do sleep 0.1; done; echo last"));
         var id = (await node.DcronAsync("job", "run", "talks")).Out.Trim();
 
         using var response = await node.Process.Http.GetAsync($"/api/executions/{id}/output?follow=true", HttpCompletionOption.ResponseHeadersRead);
@@ -96,7 +96,7 @@ public sealed class JobRunsSpec(OneNode node)
         await File.WriteAllTextAsync(go, "");
 
         Assert.Equal("last\n", await reader.ReadToEndAsync());
-        await node.EndOfAsync(id);
+        await node.WaitForResultAsync(id);
         Assert.Equal("first\nlast\n", await node.Process.Http.GetStringAsync($"/api/executions/{id}/output"));
     }
 
@@ -107,7 +107,7 @@ public sealed class JobRunsSpec(OneNode node)
         var deaf = $"sh -c 'trap \"\" TERM; echo $$ >> {pids}; while :; do sleep 1; done' &";
         await node.Process.PutJobAsync("overlong", new
         {
-            schedule = Never,
+            schedule = ManualSchedule,
             work = new { kind = "shell", command = $"{deaf} echo $$ >> {pids}; sleep 600 & echo $! >> {pids}; wait" },
             timeout = "3s",
             killGrace = "1s",
@@ -125,19 +125,19 @@ public sealed class JobRunsSpec(OneNode node)
     public async Task A_job_does_not_run_after_the_pause_command_returns()
     {
         var (witness, subject) = (Path.Combine(node.Directory, "witness"), Path.Combine(node.Directory, "subject"));
-        await node.Process.PutJobAsync("witness", Shell($"echo x >> {witness}", "* * * * * *"));
-        await node.Process.PutJobAsync("subject", Shell($"echo x >> {subject}", "* * * * * *"));
-        await node.UntilAsync("the job runs", () => Lines(subject) >= 2);
+        await node.Process.PutJobAsync("witness", ShellJob($"echo x >> {witness}", "* * * * * *"));
+        await node.Process.PutJobAsync("subject", ShellJob($"echo x >> {subject}", "* * * * * *"));
+        await node.UntilAsync("the job runs", () => CountLines(subject) >= 2);
 
         await node.DcronAsync("job", "pause", "subject");
         await node.UntilAsync("what had started has ended", async () =>
             (await node.Process.GetAsync("/api/jobs/subject/executions")).GetProperty("items").EnumerateArray().All(e => e.GetProperty("outcome").ValueKind == JsonValueKind.String));
-        var (written, seen) = (Lines(subject), Lines(witness));
-        await node.UntilAsync("the other job has gone on", () => Lines(witness) >= seen + 4);
+        var (written, seen) = (CountLines(subject), CountLines(witness));
+        await node.UntilAsync("the other job has gone on", () => CountLines(witness) >= seen + 4);
 
-        Assert.Equal(written, Lines(subject));
+        Assert.Equal(written, CountLines(subject));
         await node.DcronAsync("job", "resume", "subject");
-        await node.UntilAsync("the job runs again", () => Lines(subject) > written);
+        await node.UntilAsync("the job runs again", () => CountLines(subject) > written);
         await node.DcronAsync("job", "delete", "subject");
         await node.DcronAsync("job", "delete", "witness");
     }
@@ -148,26 +148,26 @@ public sealed class JobRunsSpec(OneNode node)
         await using var server = await FakeServer.StartAsync(request => request.EndsWith("/good", StringComparison.Ordinal) ? (200, "all well") : (503, "not today"));
         await node.Process.PutJobAsync("call", new
         {
-            schedule = Never, work = new { kind = "http", url = server.Url + "/good", method = "POST", body = "ping", expectedBody = "well$" },
+            schedule = ManualSchedule, work = new { kind = "http", url = server.Url + "/good", method = "POST", body = "ping", expectedBody = "well$" },
         });
-        await node.Process.PutJobAsync("call-in-vain", new { schedule = Never, work = new { kind = "http", url = server.Url + "/bad" } });
+        await node.Process.PutJobAsync("call-in-vain", new { schedule = ManualSchedule, work = new { kind = "http", url = server.Url + "/bad" } });
 
         var good = await node.RunJobAsync("call");
         var bad = await node.RunJobAsync("call-in-vain");
 
         Assert.Equal(("Succeeded", "Failed"), (good.GetProperty("outcome").GetString(), bad.GetProperty("outcome").GetString()));
         Assert.Contains("503", bad.GetProperty("reason").GetString());
-        Assert.Contains("all well", Output(good));
+        Assert.Contains("all well", GetOutput(good));
         Assert.Equal([("POST /good", "ping"), ("GET /bad", "")], server.Requests);
     }
 
-    private static object Shell(string command, string schedule = Never) => new { schedule, work = new { kind = "shell", command } };
+    private static object ShellJob(string command, string schedule = ManualSchedule) => new { schedule, work = new { kind = "shell", command } };
 
-    private static string Output(JsonElement execution) => execution.GetProperty("attempts")[0].GetProperty("output").GetString()!;
+    private static string GetOutput(JsonElement execution) => execution.GetProperty("attempts")[0].GetProperty("output").GetString()!;
 
-    private static int Number(JsonElement element, string property) => element.GetProperty(property).GetInt32();
+    private static int GetInt32(JsonElement element, string property) => element.GetProperty(property).GetInt32();
 
-    private static int Lines(string file) => File.Exists(file) ? File.ReadAllLines(file).Length : 0;
+    private static int CountLines(string file) => File.Exists(file) ? File.ReadAllLines(file).Length : 0;
 
     // A zombie counts as dead, because reaping it is not the job's responsibility.
     private static bool IsAlive(string pid)

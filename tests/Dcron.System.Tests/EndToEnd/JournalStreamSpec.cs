@@ -24,7 +24,7 @@ public sealed class JournalStreamSpec : IDisposable
         var port = ((IPEndPoint)journal.LocalEndpoint).Port;
         string[] settings = [$"dcron.data-dir={file}", "dcron.http.port=0", "akka.remote.dot-netty.tcp.port=0", $"dcron.log.format={format}"];
 
-        await ProgramRun.OfAsync(
+        await ProgramRun.RunAsync(
         [
             "bash", "-c", $"exec >/dev/tcp/127.0.0.1/{port} 2>&1; JOURNAL_STREAM=$(stat -L -c %d:%i {stream}) exec \"$@\"", "bash",
             "dotnet", TestNode.Program, .. settings.Select(setting => $"--set={setting}"),

@@ -8,13 +8,13 @@ public sealed class ManualJoinSpec
     [Fact]
     public async Task A_node_whose_seed_is_down_can_join_manually_and_the_join_is_audited()
     {
-        using var files = new Loading();
+        using var files = new TestConfigLoader();
         var ports = FreePorts.Next(5);
         await using var first = TestNode.Start(
-            InProcessNode.Of, "a", ports[0], ports[1], Path.Combine(files.Folder, "a"), ["dcron.audit.mode=on"], TestNode.Conf("single.conf"));
+            InProcessNode.FromCommand, "a", ports[0], ports[1], Path.Combine(files.Folder, "a"), ["dcron.audit.mode=on"], TestNode.ConfigPath("single.conf"));
         string[] settings = [$"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{ports[4]}\"]", "dcron.client.timeout=2s", "dcron.audit.mode=on"];
         await using var lone = TestNode.Start(
-            InProcessNode.Of, "b", ports[2], ports[3], Path.Combine(files.Folder, "b"), settings, TestNode.Conf("api.conf"));
+            InProcessNode.FromCommand, "b", ports[2], ports[3], Path.Combine(files.Folder, "b"), settings, TestNode.ConfigPath("api.conf"));
         await first.UntilReadyAsync();
         await Until.TrueAsync("b listens", async () => (await lone.Http.GetAsync("/health/live")).IsSuccessStatusCode, () => lone.Log);
 

@@ -29,7 +29,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
     [Fact]
     public async Task Reports_an_unknown_command_line_option()
     {
-        var run = await ProgramRun.OfDcrondAsync("--prot", "8080");
+        var run = await ProgramRun.RunDcrondAsync("--prot", "8080");
 
         Assert.Equal(64, run.ExitCode);
         Assert.Contains("--prot", run.Error);
@@ -69,6 +69,6 @@ public sealed class NodeStartSpec : IAsyncDisposable
     private Task<ProgramRun> StartAsync(params string[] settings)
     {
         string[] all = [$"dcron.data-dir={Path.Combine(folder, "data")}", "dcron.http.port=0", "akka.remote.dot-netty.tcp.port=0", "dcron.log.format=text", .. settings];
-        return ProgramRun.OfDcrondAsync([.. all.SelectMany(s => new[] { "--set", s })]);
+        return ProgramRun.RunDcrondAsync([.. all.SelectMany(s => new[] { "--set", s })]);
     }
 }

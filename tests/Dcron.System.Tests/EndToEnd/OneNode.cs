@@ -8,10 +8,10 @@ public sealed class OneNode : IAsyncLifetime
     public const string Name = "only";
 
     /// <summary>The product's default, for specs that wait for a request to time out.</summary>
-    public const string UsualTimeout = "dcron.client.timeout=10s";
+    public const string DefaultTimeoutSetting = "dcron.client.timeout=10s";
 
     // Allows for a busy machine, but stays below the CLI's own timeout of 30 s.
-    private const string NoHaste = "dcron.client.timeout=25s";
+    private const string LongTimeoutSetting = "dcron.client.timeout=25s";
 
     private readonly string[] settings;
     private TestNode? process;
@@ -26,7 +26,7 @@ public sealed class OneNode : IAsyncLifetime
 
     internal bool IsInProcess { get; init; }
 
-    internal string Conf { get; init; } = "single.conf";
+    internal string ConfigFile { get; init; } = "single.conf";
 
     /// <summary>Environment variables for the node, in addition to those that it inherits.</summary>
     internal Dictionary<string, string> Environment { get; } = [];
@@ -62,8 +62,8 @@ public sealed class OneNode : IAsyncLifetime
     {
         var ports = FreePorts.Next(2);
         process = TestNode.Start(
-            IsInProcess ? InProcessNode.Of : TestNode.AsProcess, Name, ports[0], ports[1], Path.Combine(Directory, "data"), [NoHaste, .. settings], Environment,
-            TestNode.Conf(Conf));
+            IsInProcess ? InProcessNode.FromCommand : TestNode.AsProcess, Name, ports[0], ports[1], Path.Combine(Directory, "data"), [LongTimeoutSetting, .. settings], Environment,
+            TestNode.ConfigPath(ConfigFile));
         await process.UntilReadyAsync();
     }
 
@@ -80,8 +80,8 @@ public sealed class OneNode : IAsyncLifetime
     public async Task<ProgramRun> DcronWithInputAsync(string input, params string[] arguments)
     {
         var endpoint = Process.Http.BaseAddress!.ToString();
-        if (StartsCliProcess) return await ProgramRun.OfDcronAsync(endpoint, input, arguments);
-        var run = await CliRun.OfAsync(arguments, input, endpoint, terminal => terminal with { Clock = new UtcClock() });
+        if (StartsCliProcess) return await ProgramRun.RunDcronAsync(endpoint, input, arguments);
+        var run = await CliRun.RunAsync(arguments, input, endpoint, terminal => terminal with { Clock = new UtcClock() });
         return new ProgramRun(run.ExitCode, run.Out, run.Error);
     }
 
@@ -89,11 +89,11 @@ public sealed class OneNode : IAsyncLifetime
     public async Task<JsonElement> RunJobAsync(string job)
     {
         var id = (await DcronAsync("job", "run", job)).Out.Trim();
-        return await EndOfAsync(id);
+        return await WaitForResultAsync(id);
     }
 
     /// <summary>Waits until the execution has an outcome and its history is written, and returns it from the API.</summary>
-    public async Task<JsonElement> EndOfAsync(string execution)
+    public async Task<JsonElement> WaitForResultAsync(string execution)
     {
         JsonElement shown = default;
         await UntilAsync($"execution {execution} has ended", async () =>

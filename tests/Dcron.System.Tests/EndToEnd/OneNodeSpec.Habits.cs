@@ -6,7 +6,7 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task Creates_and_runs_a_job_and_prints_its_logs()
     {
-        await node.DcronAsync("job", "create", "welcome", "--schedule", Never, "--", "echo", "hello");
+        await node.DcronAsync("job", "create", "welcome", "--schedule", ManualSchedule, "--", "echo", "hello");
 
         Assert.Contains("hello", (await node.DcronAsync("run", "welcome", "--dry-run")).Out);
         Assert.Empty((await node.DcronAsync("job", "history", "welcome", "-o", "name")).Out);
@@ -19,7 +19,7 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task A_run_that_succeeds_on_a_retry_exits_with_0()
     {
-        await node.DcronAsync("job", "create", "flaky", "--schedule", Never, "--retries", "1", "--retry-delay", "1s", "--", "test $DCRON_ATTEMPT = $1");
+        await node.DcronAsync("job", "create", "flaky", "--schedule", ManualSchedule, "--retries", "1", "--retry-delay", "1s", "--", "test $DCRON_ATTEMPT = $1");
 
         Assert.Equal(0, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "2")).ExitCode);
         Assert.Equal(1, (await node.TryDcronAsync("run", "flaky", "--wait", "--", "3")).ExitCode);
@@ -30,7 +30,7 @@ public sealed partial class OneNodeSpec
     public async Task Run_with_wait_survives_a_node_restart()
     {
         await using var own = await OneNode.StartInProcessAsync();
-        await own.DcronAsync("job", "create", "late", "--schedule", Never, "--retries", "1", "--retry-delay", "5s", "--", "test $DCRON_ATTEMPT = 2");
+        await own.DcronAsync("job", "create", "late", "--schedule", ManualSchedule, "--retries", "1", "--retry-delay", "5s", "--", "test $DCRON_ATTEMPT = 2");
         var waiting = own.TryDcronAsync("run", "late", "--wait");
         await own.UntilAsync(
             "the first attempt has failed", async () => (await own.DcronAsync("job", "history", "late")).Out.Contains("Failed", StringComparison.Ordinal));
@@ -46,7 +46,7 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task Killing_a_job_ends_run_with_wait_and_the_log_stream()
     {
-        await node.DcronAsync("job", "create", "hung", "--schedule", Never, "--", "echo started; sleep 600");
+        await node.DcronAsync("job", "create", "hung", "--schedule", ManualSchedule, "--", "echo started; sleep 600");
         var waiting = node.TryDcronAsync("run", "hung", "--wait");
         var following = node.DcronAsync("logs", "hung", "-f");
         await node.UntilAsync("its output is readable", async () => (await node.DcronAsync("logs", "hung")).Out == "started\n");

@@ -6,7 +6,7 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task Run_with_follow_streams_the_output_and_exits_by_the_outcome()
     {
-        await ApplyAsync("count", new { schedule = Never, work = new { kind = "shell", command = "echo one; echo two; exit $1" } });
+        await ApplyAsync("count", new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo one; echo two; exit $1" } });
 
         var good = await node.TryDcronAsync("job", "run", "count", "--follow", "--", "0");
         var bad = await node.TryDcronAsync("job", "run", "count", "--follow", "--", "3");

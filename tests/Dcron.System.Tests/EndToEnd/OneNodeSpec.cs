@@ -9,7 +9,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
 
     public OneNodeSpec(OneNode node) => (this.node = node).StartsCliProcess = true;
 
-    private const string Never = "@manually";
+    private const string ManualSchedule = "@manually";
 
     [Fact]
     public async Task Runs_jobs_applied_from_YAML_and_JSON_files()
@@ -22,7 +22,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
             work: { kind: shell, command: "echo yaml >> {{file}}" }
             ---
             name: from-yaml-2
-            schedule: "{{Never}}"
+            schedule: "{{ManualSchedule}}"
             work: { kind: noop }
             """);
         var json = Path.Combine(node.Directory, "job.json");
@@ -52,7 +52,7 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
 
         Assert.Equal(["paused yearly"], (await node.DcronAsync("job", "pause", "yearly", "--reason", "too far off")).OutLines);
         var paused = (await node.DcronAsync("job", "show", "yearly", "-o", "json")).Json;
-        Assert.Equal(("paused", "too far off"), (Text(paused, "state"), Text(paused.GetProperty("paused"), "reason")));
+        Assert.Equal(("paused", "too far off"), (GetString(paused, "state"), GetString(paused.GetProperty("paused"), "reason")));
         Assert.Equal(["resumed yearly"], (await node.DcronAsync("job", "resume", "yearly")).OutLines);
         Assert.Equal(JsonValueKind.Null, (await node.DcronAsync("job", "show", "yearly", "-o", "json")).Json.GetProperty("paused").ValueKind);
     }
@@ -78,9 +78,9 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task A_finished_run_shows_its_overridden_arguments_and_environment()
     {
-        await ApplyAsync("level", new { schedule = Never, work = new { kind = "shell", command = "echo $LEVEL $1" } });
+        await ApplyAsync("level", new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo $LEVEL $1" } });
         var id = (await node.DcronAsync("job", "run", "level", "--env", "LEVEL=debug", "--", "--full")).Out.Trim();
-        await node.EndOfAsync(id);
+        await node.WaitForResultAsync(id);
 
         var shown = (await node.DcronAsync("execution", "show", id)).Out;
 
@@ -92,9 +92,9 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     [Fact]
     public async Task A_manual_run_is_in_the_history_with_its_output()
     {
-        await ApplyAsync("greet", new { schedule = Never, work = new { kind = "shell", command = "echo hello; echo trouble >&2" } });
+        await ApplyAsync("greet", new { schedule = ManualSchedule, work = new { kind = "shell", command = "echo hello; echo trouble >&2" } });
 
-        var id = Text(await node.RunJobAsync("greet"), "id");
+        var id = GetString(await node.RunJobAsync("greet"), "id");
 
         var shown = (await node.DcronAsync("execution", "show", id)).Out;
         Assert.Matches(@"(?m)^outcome +Succeeded$", shown);
@@ -110,11 +110,11 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
     public async Task The_node_and_the_cluster_are_shown()
     {
         var nodes = (await node.DcronAsync("node", "list", "-o", "json")).Json;
-        Assert.Equal((OneNode.Name, "up"), (Text(Assert.Single(nodes.EnumerateArray()), "name"), Text(nodes[0], "status")));
+        Assert.Equal((OneNode.Name, "up"), (GetString(Assert.Single(nodes.EnumerateArray()), "name"), GetString(nodes[0], "status")));
         Assert.Matches($@"(?m)^{OneNode.Name} +127\.0\.0\.1:{node.Process.Port} +up +api,executor,scheduler ", (await node.DcronAsync("node", "list")).Out);
 
         var cluster = (await node.DcronAsync("cluster", "show", "-o", "json")).Json;
-        Assert.Equal((OneNode.Name, 1), (Text(cluster.GetProperty("scheduler"), "node"), cluster.GetProperty("scheduler").GetProperty("term").GetInt64()));
+        Assert.Equal((OneNode.Name, 1), (GetString(cluster.GetProperty("scheduler"), "node"), cluster.GetProperty("scheduler").GetProperty("term").GetInt64()));
         Assert.Matches($@"(?m)^scheduler +{OneNode.Name} ", (await node.DcronAsync("cluster", "show")).Out);
     }
 
@@ -160,5 +160,5 @@ public sealed partial class OneNodeSpec : IClassFixture<OneNode>
 
     private Task ApplyAsync(string name, object document) => node.Process.PutJobAsync(name, document);
 
-    private static string Text(JsonElement element, string property) => element.GetProperty(property).GetString()!;
+    private static string GetString(JsonElement element, string property) => element.GetProperty(property).GetString()!;
 }

@@ -37,7 +37,7 @@ public sealed class OverlapSpec(OneNode node)
         var id = (await node.DcronAsync("job", "run", "overridden", "--env", "LEVEL=debug", "--key", "once", "--", "--full")).Out.Trim();
         Assert.Equal(id, (await node.DcronAsync("job", "run", "overridden", "--env", "LEVEL=debug", "--key", "once", "--", "--full")).Out.Trim());
 
-        Assert.Equal("debug --full\n", (await node.EndOfAsync(id)).GetProperty("attempts")[0].GetProperty("output").GetString());
+        Assert.Equal("debug --full\n", (await node.WaitForResultAsync(id)).GetProperty("attempts")[0].GetProperty("output").GetString());
         Assert.Contains("use another key", (await node.TryDcronAsync("job", "run", "overridden", "--key", "once")).Error);
     }
 
@@ -57,7 +57,7 @@ public sealed class OverlapSpec(OneNode node)
 
         Assert.Contains("killing " + id, (await node.DcronAsync("execution", "kill", id, "--reason", "it hangs", "--by", "ada")).Out);
 
-        var execution = await node.EndOfAsync(id);
+        var execution = await node.WaitForResultAsync(id);
         Assert.Equal(("Cancelled", "killed by ada: it hangs"), (execution.GetProperty("outcome").GetString(), execution.GetProperty("reason").GetString()));
         Assert.Equal(1, execution.GetProperty("attempts").GetArrayLength());
         await node.UntilAsync("no process is left", () => !File.ReadAllLines(pids).Any(IsAlive));
@@ -67,7 +67,7 @@ public sealed class OverlapSpec(OneNode node)
         await node.UntilAsync("both are listed", async () =>
             more.All((await node.DcronAsync("execution", "list", "--job", "hangs", "--state", "open")).Out.Contains));
         Assert.Contains("killing 2 executions", (await node.DcronAsync("execution", "kill", "--job", "hangs", "--yes")).Out);
-        foreach (var other in more) Assert.Equal("Cancelled", (await node.EndOfAsync(other)).GetProperty("outcome").GetString());
+        foreach (var other in more) Assert.Equal("Cancelled", (await node.WaitForResultAsync(other)).GetProperty("outcome").GetString());
     }
 
     private static bool IsAlive(string pid)

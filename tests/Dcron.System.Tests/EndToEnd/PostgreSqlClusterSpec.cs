@@ -17,7 +17,7 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
 
     public async ValueTask InitializeAsync()
     {
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), ThreeNodes.ArmsBriefly, [2, 1, 0], UntilJoiningAsync);
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), ThreeNodes.ShortArmAheadSetting, [2, 1, 0], UntilJoiningAsync);
         runs = new RunFile(Path.Combine(cluster.Directory, "runs"));
     }
 
@@ -26,17 +26,17 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
     [Fact]
     public async Task No_due_time_is_lost_or_duplicated_through_shutdown_drain_handover_and_crash()
     {
-        await Nodes_that_start_with_the_last_seed_form_one_cluster();
-        await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
+        await Nodes_started_in_reverse_seed_order_form_one_cluster();
+        await cluster.Nodes[0].PutJobAsync(RunFile.Job, runs.CreateJobDocument("* * * * * *"));
         await UntilMoreRunsAsync();
 
         await Sigterm_of_the_active_scheduler_loses_nothing_and_it_returns_as_a_standby();
-        await A_node_is_drained_hands_the_scheduler_over_and_works_again();
-        await Kill_9_of_the_active_scheduler_keeps_its_marks_and_loses_only_its_own_attempts();
+        await A_drained_node_hands_over_the_scheduler_and_runs_jobs_after_undrain();
+        await Sigkill_of_the_active_scheduler_keeps_marked_results_and_loses_only_local_attempts();
         await A_node_that_is_stopped_during_a_handover_exits();
     }
 
-    private async Task Nodes_that_start_with_the_last_seed_form_one_cluster()
+    private async Task Nodes_started_in_reverse_seed_order_form_one_cluster()
     {
         var views = new List<string>();
         foreach (var node in cluster.Nodes)
@@ -51,19 +51,19 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
 
     private async Task Sigterm_of_the_active_scheduler_loses_nothing_and_it_returns_as_a_standby()
     {
-        var (active, standby, term) = await RolesAsync();
+        var (active, standby, term) = await GetRolesAsync();
 
         Assert.Equal(0, await active.TerminateAsync());
         await UntilFailoverAsync(standby, term);
         await RestartAsStandbyAsync(active);
 
         await UntilMoreRunsAsync();
-        Assert.Empty(await runs.UnrunAsync(standby, () => cluster.AllLogs));
+        Assert.Empty(await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs));
     }
 
-    private async Task A_node_is_drained_hands_the_scheduler_over_and_works_again()
+    private async Task A_drained_node_hands_over_the_scheduler_and_runs_jobs_after_undrain()
     {
-        var (active, standby, term) = await RolesAsync();
+        var (active, standby, term) = await GetRolesAsync();
 
         Assert.True((await PostAsync(standby, $"/api/nodes/{active.Name}/drain?wait=60s")).GetProperty("empty").GetBoolean());
         var drained = runs.Read().Count;
@@ -73,63 +73,63 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         await UntilFailoverAsync(standby, term);
         await active.UntilReadyAsync();
         await cluster.UntilAllUpAsync();
-        Assert.NotEqual(active, await cluster.SchedulerAsync());
+        Assert.NotEqual(active, await cluster.GetActiveSchedulerAsync());
         Assert.False(active.HasExited);
         await UntilMoreRunsAsync();
         Assert.DoesNotContain(runs.Read().Skip(drained), run => run.Node == active.Name);
 
         Assert.Equal("deleted", (await PostAsync(standby, $"/api/nodes/{active.Name}/undrain")).GetProperty("change").GetString());
         await UntilAsync("the node works again", () => runs.Read().Skip(drained).Any(run => run.Node == active.Name));
-        Assert.Empty(await runs.UnrunAsync(standby, () => cluster.AllLogs));
+        Assert.Empty(await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs));
     }
 
-    private async Task Kill_9_of_the_active_scheduler_keeps_its_marks_and_loses_only_its_own_attempts()
+    private async Task Sigkill_of_the_active_scheduler_keeps_marked_results_and_loses_only_local_attempts()
     {
-        var (active, standby, term) = await RolesAsync();
+        var (active, standby, term) = await GetRolesAsync();
         var failed = await RestartSteps.FailUpstreamAsync(standby);
-        await standby.UntilAnswersAsync("/api/alerts/status", "extract failed");
+        await standby.UntilResponseContainsAsync("/api/alerts/status", "extract failed");
         // Otherwise the dependent job could be lost with the node.
         await PostAsync(standby, "/api/jobs/load/pause");
-        Assert.True(await MarkAsync());
+        Assert.True(await MarkSucceededAsync());
 
         await active.KillAsync();
         await UntilFailoverAsync(standby, term);
         Assert.Contains($"Node {active.Name} was downed: it has crashed", cluster.AllLogs);
         Assert.All(
-            await runs.UnrunAsync(standby, () => cluster.AllLogs),
+            await runs.FindMissingRunsAsync(standby, () => cluster.AllLogs),
             unrun => Assert.Equal(("Lost", active.Name), (unrun.GetProperty("outcome").GetString(), unrun.GetProperty("node").GetString())));
 
-        await standby.UntilAnswersAsync("/api/jobs/extract/executions", "marked as succeeded by ada: loaded manually");
-        Assert.False(await MarkAsync());
+        await standby.UntilResponseContainsAsync("/api/jobs/extract/executions", "marked as succeeded by ada: loaded manually");
+        Assert.False(await MarkSucceededAsync());
         await PostAsync(standby, "/api/jobs/load/resume");
-        await standby.UntilAnswersAsync("/api/jobs/load", """recent":["Succeeded","Skipped"]""");
+        await standby.UntilResponseContainsAsync("/api/jobs/load", """recent":["Succeeded","Skipped"]""");
         await Until.SeenAsync(
             "the alerts of the marked run are resolved", () => standby.GetAsync("/api/alerts/status"),
             status => $"{status.GetProperty("open")}" is var open && !open.Contains("extract") && !open.Contains("\"load"));
         await RestartAsStandbyAsync(active);
 
-        async Task<bool> MarkAsync() =>
+        async Task<bool> MarkSucceededAsync() =>
             (await PostAsync(standby, $"/api/executions/{failed}/mark-succeeded", new { reason = "loaded manually", by = "ada" }))
             .GetProperty("changed").GetBoolean();
     }
 
     private async Task A_node_that_is_stopped_during_a_handover_exits()
     {
-        var active = await cluster.SchedulerAsync();
+        var active = await cluster.GetActiveSchedulerAsync();
         await PostAsync(active, "/api/cluster/handover");
         Assert.Equal(0, await active.TerminateAsync());
     }
 
-    private async Task<(TestNode Active, TestNode Standby, long Term)> RolesAsync()
+    private async Task<(TestNode Active, TestNode Standby, long Term)> GetRolesAsync()
     {
-        var active = await cluster.SchedulerAsync();
-        return (active, cluster.Nodes.First(node => node != active), await cluster.TermAsync(active));
+        var active = await cluster.GetActiveSchedulerAsync();
+        return (active, cluster.Nodes.First(node => node != active), await cluster.GetTermAsync(active));
     }
 
     private async Task UntilFailoverAsync(TestNode asked, long term)
     {
-        await Until.TrueAsync($"a term above {term}", async () => await cluster.TermAsync(asked) > term, () => cluster.AllLogs);
-        var planned = Now + ThreeNodes.BeyondArmed;
+        await Until.TrueAsync($"a term above {term}", async () => await cluster.GetTermAsync(asked) > term, () => cluster.AllLogs);
+        var planned = Now + ThreeNodes.BeyondArmAhead;
         await UntilAsync("a run that the new scheduler planned", () => runs.Read().Any(run => run.Due > planned));
     }
 
@@ -138,7 +138,7 @@ public sealed class PostgreSqlClusterSpec(SharedPostgres postgres) : IAsyncLifet
         node.Restart();
         await node.UntilReadyAsync();
         await cluster.UntilAllUpAsync();
-        Assert.NotEqual(node, await cluster.SchedulerAsync());
+        Assert.NotEqual(node, await cluster.GetActiveSchedulerAsync());
     }
 
     private Task UntilMoreRunsAsync()

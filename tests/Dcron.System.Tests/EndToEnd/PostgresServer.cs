@@ -36,16 +36,16 @@ public sealed class PostgresServer : IAsyncDisposable
             var data = Path.Combine(home, "data");
             var passwordFile = Path.Combine(home, "password");
             await File.WriteAllTextAsync(passwordFile, Password);
-            if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", Account(), home]);
-            await RunAsync([.. AsAccount(), Path.Combine(binaries, "initdb"), "-D", data, "-U", User, "-A", "scram-sha-256", $"--pwfile={passwordFile}", "-E", "UTF8", "--locale=C", "--no-sync"]);
+            if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", GetAccountName(), home]);
+            await RunAsync([.. DropPrivilegesPrefix(), Path.Combine(binaries, "initdb"), "-D", data, "-U", User, "-A", "scram-sha-256", $"--pwfile={passwordFile}", "-E", "UTF8", "--locale=C", "--no-sync"]);
 
             var port = FreePorts.Next();
             var fsync = durable ? "on" : "off";
             var started = Launch([
-                "sh", "-c", UntilStdinCloses, "sh", .. AsAccount(), Path.Combine(binaries, "postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
+                "sh", "-c", UntilStdinCloses, "sh", .. DropPrivilegesPrefix(), Path.Combine(binaries, "postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
                 "-c", $"fsync={fsync}", "-c", "max_connections=500"]);
             var server = new PostgresServer(home, port, started);
-            await server.ReadyAsync();
+            await server.UntilReadyAsync();
             return server;
         }
         catch
@@ -80,7 +80,7 @@ public sealed class PostgresServer : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    private async Task ReadyAsync()
+    private async Task UntilReadyAsync()
     {
         var ready = new TaskCompletionSource();
         process.ErrorDataReceived += (_, e) =>
@@ -100,9 +100,9 @@ public sealed class PostgresServer : IAsyncDisposable
         catch (Exception e)
         {
             process.StandardInput.Close();
-            string said;
-            lock (log) said = string.Join('\n', log);
-            throw new InvalidOperationException($"postgres was not ready within {Patience.TotalSeconds} s. It said:\n{said}", e);
+            string output;
+            lock (log) output = string.Join('\n', log);
+            throw new InvalidOperationException($"postgres was not ready within {Patience.TotalSeconds} s. It said:\n{output}", e);
         }
     }
 
@@ -115,14 +115,14 @@ public sealed class PostgresServer : IAsyncDisposable
     }
 
     // postgres refuses to run as root.
-    private static string[] AsAccount() =>
-        Environment.IsPrivilegedProcess ? ["setpriv", $"--reuid={Account()}", $"--regid={Group()}", "--clear-groups"] : [];
+    private static string[] DropPrivilegesPrefix() =>
+        Environment.IsPrivilegedProcess ? ["setpriv", $"--reuid={GetAccountName()}", $"--regid={GetGroupName()}", "--clear-groups"] : [];
 
-    private static string Account() => Has("/etc/passwd", "postgres") ? "postgres" : "nobody";
+    private static string GetAccountName() => HasEntry("/etc/passwd", "postgres") ? "postgres" : "nobody";
 
-    private static string Group() => Has("/etc/passwd", "postgres") ? "postgres" : Has("/etc/group", "nogroup") ? "nogroup" : "nobody";
+    private static string GetGroupName() => HasEntry("/etc/passwd", "postgres") ? "postgres" : HasEntry("/etc/group", "nogroup") ? "nogroup" : "nobody";
 
-    private static bool Has(string file, string name) => File.ReadLines(file).Any(line => line.StartsWith(name + ":", StringComparison.Ordinal));
+    private static bool HasEntry(string file, string name) => File.ReadLines(file).Any(line => line.StartsWith(name + ":", StringComparison.Ordinal));
 
     private static Process Launch(string[] command)
     {
@@ -138,9 +138,9 @@ public sealed class PostgresServer : IAsyncDisposable
     {
         using var tool = Launch(command);
         tool.StandardInput.Close();
-        var said = Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
+        var output = Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
         await tool.WaitForExitAsync().WaitAsync(Patience, TimeProvider.System);
         if (tool.ExitCode != 0)
-            throw new InvalidOperationException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {string.Join('\n', await said)}");
+            throw new InvalidOperationException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {string.Join('\n', await output)}");
     }
 }

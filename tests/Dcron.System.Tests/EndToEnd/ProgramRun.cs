@@ -13,19 +13,19 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
     public JsonElement Json => JsonElement.Parse(Out);
 
     /// <summary>Runs the <c>dcron</c> in the test output directory.</summary>
-    public static Task<ProgramRun> OfDcronAsync(string endpoint, string input, params string[] arguments) =>
-        OfAsync(Path.Combine(AppContext.BaseDirectory, "dcron.dll"), input, new() { ["DCRON_ENDPOINT"] = endpoint, ["TZ"] = "UTC" }, arguments);
+    public static Task<ProgramRun> RunDcronAsync(string endpoint, string input, params string[] arguments) =>
+        RunDotnetAsync(Path.Combine(AppContext.BaseDirectory, "dcron.dll"), input, new() { ["DCRON_ENDPOINT"] = endpoint, ["TZ"] = "UTC" }, arguments);
 
     /// <summary>Runs a <c>dcrond</c> that is expected to exit by itself.</summary>
-    public static Task<ProgramRun> OfDcrondAsync(params string[] arguments) => OfAsync(TestNode.Program, "", [], arguments);
+    public static Task<ProgramRun> RunDcrondAsync(params string[] arguments) => RunDotnetAsync(TestNode.Program, "", [], arguments);
 
     /// <summary>Runs any program, given with its arguments.</summary>
-    public static Task<ProgramRun> OfAsync(string[] command) => OfAsync(command, "", []);
+    public static Task<ProgramRun> RunAsync(string[] command) => RunAsync(command, "", []);
 
-    private static Task<ProgramRun> OfAsync(string program, string input, Dictionary<string, string> environment, string[] arguments) =>
-        OfAsync(["dotnet", program, .. arguments], input, environment);
+    private static Task<ProgramRun> RunDotnetAsync(string program, string input, Dictionary<string, string> environment, string[] arguments) =>
+        RunAsync(["dotnet", program, .. arguments], input, environment);
 
-    private static async Task<ProgramRun> OfAsync(string[] command, string input, Dictionary<string, string> environment)
+    private static async Task<ProgramRun> RunAsync(string[] command, string input, Dictionary<string, string> environment)
     {
         var start = new ProcessStartInfo(command[0], command[1..])
         {

@@ -15,10 +15,10 @@ public sealed class RestartSpec
             $"dcron.executor.orphans={orphans}", $"dcron.alerts.webhook.url={hook.Address}", "dcron.alerts.group-wait=0", "dcron.alerts.per-hour=3600",
             "dcron.audit.mode=on");
         var checks = await Task.WhenAll(
-            RestartSteps.ExitCodeListsAsync(node), RestartSteps.PauseAfterFailuresAsync(node, hook), RestartSteps.MarkAsync(node),
+            RestartSteps.ExitCodeListsAsync(node), RestartSteps.PauseAfterFailuresAsync(node, hook), RestartSteps.MarkSucceededAsync(node),
             RestartSteps.SilenceAndAcknowledgementAsync(node, hook), RestartSteps.QueuedRerunsAsync(node, killed));
         var runs = new RunFile(Path.Combine(node.Directory, "runs"));
-        await node.Process.PutJobAsync(RunFile.Job, runs.Document("* * * * * *"));
+        await node.Process.PutJobAsync(RunFile.Job, runs.CreateJobDocument("* * * * * *"));
         await node.Process.PutJobAsync("careful", new
         {
             schedule = "0 4 * * *", timezone = "Europe/Berlin", work = new { kind = "shell", command = "true" }, misfire = new { policy = "all", window = "2h" },
@@ -28,13 +28,13 @@ public sealed class RestartSpec
         await node.UntilAsync("three runs", () => runs.Read().Count >= 3);
         var document = (await node.DcronAsync("job", "show", "careful", "--document")).Out;
         var oldest = runs.Read()[0].Execution;
-        await node.EndOfAsync(oldest);
+        await node.WaitForResultAsync(oldest);
 
         if (killed) await node.Process.KillAsync();
         else Assert.Equal(0, await node.Process.TerminateAsync());
         var ended = TimeProvider.System.GetUtcNow();
         await Until.TrueAsync("some due times were missed", () => TimeProvider.System.GetUtcNow() > ended.AddSeconds(2));
-        node.Process.Restart(killed ? TestNode.AsProcess : InProcessNode.Of);
+        node.Process.Restart(killed ? TestNode.AsProcess : InProcessNode.FromCommand);
         await node.Process.UntilReadyAsync();
 
         Assert.Equal(document, (await node.DcronAsync("job", "show", "careful", "--document")).Out);
@@ -45,7 +45,7 @@ public sealed class RestartSpec
         await node.UntilAsync("new runs", () => runs.Read().Any(r => r.Due > again));
 
         // The missed due times are within the misfire threshold, so they run. Only an attempt that the killed process had started is lost, because the process recorded its starts in a file.
-        var unrun = await runs.UnrunAsync(node.Process, () => node.Process.Log);
+        var unrun = await runs.FindMissingRunsAsync(node.Process, () => node.Process.Log);
         Assert.InRange(unrun.Count, 0, killed ? 1 : 0);
         Assert.All(unrun, e => Assert.Equal(("Lost", OneNode.Name), (e.GetProperty("outcome").GetString(), e.GetProperty("node").GetString())));
         await Task.WhenAll(checks.Select(check => check()));
@@ -75,7 +75,7 @@ public sealed class RestartSpec
         // Ignore late heartbeats, which only indicate a busy machine.
         Assert.DoesNotContain(log, l => (l.Contains(" WRN ", StringComparison.Ordinal) && !l.Contains("heartbeat", StringComparison.Ordinal)) || l.Contains(" ERR ", StringComparison.Ordinal));
 
-        node.Process.Restart(InProcessNode.Of);
+        node.Process.Restart(InProcessNode.FromCommand);
         await node.Process.UntilReadyAsync();
         var last = (await node.DcronAsync("job", "history", "slow", "-o", "json")).Json[0];
         Assert.Equal("Succeeded", last.GetProperty("outcome").GetString());
@@ -86,23 +86,23 @@ public sealed class RestartSpec
     {
         await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=100ms");
         var (started, alarmed) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "alarmed"));
-        object Stuck(string onLost) => new { schedule = "@manually", onLost, work = new { kind = "shell", command = $"[ $DCRON_ATTEMPT -gt 1 ] || {{ echo >>{started}; exec sleep 600; }}" } };
-        await node.Process.PutJobAsync("again", Stuck("rerun"));
-        await node.Process.PutJobAsync("once", Stuck("mark"));
+        object HangingJob(string onLost) => new { schedule = "@manually", onLost, work = new { kind = "shell", command = $"[ $DCRON_ATTEMPT -gt 1 ] || {{ echo >>{started}; exec sleep 600; }}" } };
+        await node.Process.PutJobAsync("again", HangingJob("rerun"));
+        await node.Process.PutJobAsync("once", HangingJob("mark"));
         await node.Process.PutJobAsync("alarm", new { after = new { jobs = new[] { "once" }, on = "failure" }, work = new { kind = "shell", command = $"touch {alarmed}" } });
         await node.DcronAsync("job", "run", "again");
         await node.DcronAsync("job", "run", "once");
         await node.UntilAsync("both have begun", () => File.Exists(started) && File.ReadAllLines(started).Length == 2);
 
         Assert.Equal(0, await node.Process.TerminateAsync());
-        node.Process.Restart(InProcessNode.Of);
+        node.Process.Restart(InProcessNode.FromCommand);
         await node.Process.UntilReadyAsync();
 
         await node.UntilAsync("the follower of the failure has run", () => File.Exists(alarmed));
-        await node.UntilAsync("the second attempt has succeeded", async () => await LastAsync("again") is "Succeeded");
-        Assert.Equal("Lost", await LastAsync("once"));
+        await node.UntilAsync("the second attempt has succeeded", async () => await GetLastOutcomeAsync("again") is "Succeeded");
+        Assert.Equal("Lost", await GetLastOutcomeAsync("once"));
 
-        async Task<string?> LastAsync(string job) =>
+        async Task<string?> GetLastOutcomeAsync(string job) =>
             (await node.DcronAsync("job", "history", job, "-o", "json")).Json.EnumerateArray().Select(e => e.GetProperty("outcome").GetString()).FirstOrDefault();
     }
 }

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Dcron.SystemTests.Night;
+using Dcron.SystemTests.RunReports;
 
 namespace Dcron.SystemTests.EndToEnd;
 
@@ -27,7 +27,7 @@ internal static class RestartSteps
 
         return async () =>
         {
-            Assert.Equal("Succeeded 24", Summary(await node.EndOfAsync(listed.GetProperty("id").GetString()!)));
+            Assert.Equal("Succeeded 24", Summary(await node.WaitForResultAsync(listed.GetProperty("id").GetString()!)));
             Assert.Equal("Failed 2", Summary(await node.RunJobAsync("exit-2")));
         };
 
@@ -42,35 +42,35 @@ internal static class RestartSteps
         var work = new { kind = "shell", command = $"echo run >> {runs}; exit 1" };
         await node.Process.PutJobAsync("flaky", new { schedule = "* * * * * *", work, pauseAfterFailures = 3, alerts = new { afterFailures = 3 } });
 
-        var pause = await PauseAsync();
+        var pause = await WaitForPauseAsync();
         Assert.Equal("failure guard", pause.GetProperty("by").GetString());
         Assert.StartsWith("3 consecutive executions failed", pause.GetProperty("reason").GetString());
-        await node.UntilAsync("the last failure has raised an alert", () => alerts.Taken.Any(body => body.Contains("flaky failed", StringComparison.Ordinal)));
+        await node.UntilAsync("the last failure has raised an alert", () => alerts.Received.Any(body => body.Contains("flaky failed", StringComparison.Ordinal)));
 
         return async () =>
         {
-            Assert.Equal(pause.ToString(), (await PauseAsync()).ToString());
+            Assert.Equal(pause.ToString(), (await WaitForPauseAsync()).ToString());
             Assert.Equal(3, File.ReadAllLines(runs).Length);
             Assert.Contains("Job flaky was paused by the failure guard", node.Process.Log);
 
             await node.DcronAsync("job", "resume", "flaky");
-            Assert.NotEqual(pause.ToString(), (await PauseAsync()).ToString());
+            Assert.NotEqual(pause.ToString(), (await WaitForPauseAsync()).ToString());
             Assert.Equal(6, File.ReadAllLines(runs).Length);
         };
 
-        async Task<JsonElement> PauseAsync() => (await Until.SeenAsync(
+        async Task<JsonElement> WaitForPauseAsync() => (await Until.SeenAsync(
             "the job is paused", () => node.Process.GetAsync("/api/jobs/flaky"),
             job => job.TryGetProperty("paused", out var paused) && paused.ValueKind == JsonValueKind.Object)).GetProperty("paused");
     }
 
-    public static async Task<Func<Task>> MarkAsync(OneNode node)
+    public static async Task<Func<Task>> MarkSucceededAsync(OneNode node)
     {
         var failed = await FailUpstreamAsync(node.Process);
         await node.DcronAsync("execution", "mark-succeeded", failed, "--reason", "loaded manually", "--by", "ada");
 
         return async () =>
         {
-            await node.Process.UntilAnswersAsync("/api/jobs/extract/executions", "marked as succeeded by ada: loaded manually");
+            await node.Process.UntilResponseContainsAsync("/api/jobs/extract/executions", "marked as succeeded by ada: loaded manually");
             Assert.Contains("already marked", (await node.DcronAsync("execution", "mark-succeeded", failed, "--reason", "again")).Out);
             Assert.Contains("Upgraded the store to format 3", node.Process.Log);
         };
@@ -99,7 +99,7 @@ internal static class RestartSteps
             await UntilMatchesAsync("/api/audit", "silence.delete.*alert.acknowledge.*silence.create");
         };
 
-        bool IsSent(string text) => alerts.Taken.Any(body => body.Contains(text, StringComparison.Ordinal));
+        bool IsSent(string text) => alerts.Received.Any(body => body.Contains(text, StringComparison.Ordinal));
 
         Task UntilMatchesAsync(string path, string pattern) => Until.SeenAsync(
             $"{path} matches {pattern}", () => node.Process.Http.GetStringAsync(path), text => Regex.IsMatch(text, pattern, RegexOptions.Singleline, Patience));
@@ -142,7 +142,7 @@ internal static class RestartSteps
         Task PutTailAsync(object? target) =>
             node.Process.PutJobAsync("tail", new { after = new { jobs = new[] { "head" } }, labels, target, work = new { kind = "noop" } });
 
-        Task UntilReportedAsync(string counts) => node.Process.UntilAnswersAsync("/api/night?when=1h&format=text&label=team%3Drepair", counts);
+        Task UntilReportedAsync(string counts) => node.Process.UntilResponseContainsAsync("/api/night?when=1h&format=text&label=team%3Drepair", counts);
     }
 
     /// <summary>Makes the job <c>extract</c> fail, so that <c>load</c> is skipped. Returns the failed execution's ID.</summary>
@@ -151,7 +151,7 @@ internal static class RestartSteps
         await node.PutJobAsync("extract", new { schedule = "@manually", work = new { kind = "shell", command = "false" } });
         await node.PutJobAsync("load", new { after = new { jobs = new[] { "extract" } }, work = new { kind = "noop" } });
         using var run = await node.Http.PostAsync("/api/jobs/extract/run", null);
-        await node.UntilAnswersAsync("/api/jobs/load", """recent":["Skipped"]""");
+        await node.UntilResponseContainsAsync("/api/jobs/load", """recent":["Skipped"]""");
         return run.Headers.Location!.ToString().Split('/')[^1];
     }
 }

@@ -13,7 +13,7 @@ public sealed class RunFile(string path)
     public string Path => path;
 
     /// <summary>A job that appends one line per run, in one write.</summary>
-    public object Document(string schedule, string misfire = "latest") => new
+    public object CreateJobDocument(string schedule, string misfire = "latest") => new
     {
         schedule,
         misfire = new { policy = misfire },
@@ -34,7 +34,7 @@ public sealed class RunFile(string path)
     }
 
     /// <summary>Compares the file with the API's accounting: every due time from the first to the last run must have run once or be explained. Returns the accounting entries of those that did not run.</summary>
-    public async Task<IReadOnlyList<JsonElement>> UnrunAsync(TestNode asked, Func<string> evidence)
+    public async Task<IReadOnlyList<JsonElement>> FindMissingRunsAsync(TestNode asked, Func<string> evidence)
     {
         var lines = Read();
         var (first, last) = (lines.Min(l => l.Due), lines.Max(l => l.Due));
@@ -45,7 +45,7 @@ public sealed class RunFile(string path)
             "every due time is settled",
             async () =>
             {
-                accounting = await AccountingAsync(asked, first.AddSeconds(-1), last);
+                accounting = await GetAccountingAsync(asked, first.AddSeconds(-1), last);
                 return accounting.All(e => ran.Contains(e.Key) || e.Value.GetProperty("outcome").GetString() is not ("Open" or "Unknown"));
             },
             evidence);
@@ -66,7 +66,7 @@ public sealed class RunFile(string path)
         return unrun;
     }
 
-    private static async Task<Dictionary<DateTimeOffset, JsonElement>> AccountingAsync(TestNode asked, DateTimeOffset from, DateTimeOffset to)
+    private static async Task<Dictionary<DateTimeOffset, JsonElement>> GetAccountingAsync(TestNode asked, DateTimeOffset from, DateTimeOffset to)
     {
         var answer = await asked.GetAsync($"/api/jobs/{Job}/accounting?from={from:yyyy-MM-dd'T'HH:mm:ss'Z'}&to={to:yyyy-MM-dd'T'HH:mm:ss'Z'}");
         return answer.GetProperty("items").EnumerateArray().ToDictionary(e => e.GetProperty("due").GetDateTimeOffset(), e => e.Clone());

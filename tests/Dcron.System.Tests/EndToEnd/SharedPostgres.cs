@@ -12,10 +12,10 @@ public sealed class SharedPostgres : IAsyncDisposable
     private int databases;
 
     /// <summary>Creates an empty database and returns its connection string.</summary>
-    public async Task<string> CreateDatabaseAsync() => await (await ServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
+    public async Task<string> CreateDatabaseAsync() => await (await GetServerAsync()).CreateDatabaseAsync($"dcron_{Interlocked.Increment(ref databases)}");
 
     /// <summary>Returns the shared server, which the caller must not stop.</summary>
-    public async Task<PostgresServer> ServerAsync()
+    public async Task<PostgresServer> GetServerAsync()
     {
         await starting.WaitAsync();
         try

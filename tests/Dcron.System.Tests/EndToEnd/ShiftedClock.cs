@@ -10,7 +10,7 @@ internal sealed class ShiftedClock
     public ShiftedClock(string file)
     {
         this.file = file;
-        Put(TimeSpan.Zero);
+        SetOffset(TimeSpan.Zero);
     }
 
     public IReadOnlyDictionary<string, string> Environment => new Dictionary<string, string>
@@ -28,9 +28,9 @@ internal sealed class ShiftedClock
         ?? throw new InvalidOperationException("libfaketime is not installed: run ./build.sh deps.");
 
     /// <summary>Sets the offset from real time, and returns the current time as the process sees it.</summary>
-    public DateTimeOffset Put(TimeSpan from)
+    public DateTimeOffset SetOffset(TimeSpan offset)
     {
-        File.WriteAllText(file, from.TotalSeconds.ToString("+0;-0;+0", CultureInfo.InvariantCulture));
-        return TimeProvider.System.GetUtcNow() + from;
+        File.WriteAllText(file, offset.TotalSeconds.ToString("+0;-0;+0", CultureInfo.InvariantCulture));
+        return TimeProvider.System.GetUtcNow() + offset;
     }
 }

@@ -6,13 +6,13 @@ namespace Dcron.SystemTests.EndToEnd;
 public sealed class ThreeNodes : IAsyncDisposable
 {
     /// <summary>For specs that wait until a new scheduler has planned runs. Tests of guarantee P3 need the default.</summary>
-    public const string ArmsBriefly = "dcron.scheduler.arm-ahead=3s";
+    public const string ShortArmAheadSetting = "dcron.scheduler.arm-ahead=3s";
 
-    /// <summary>Longer than <see cref="ArmsBriefly"/>: a run that is due this long after a fault was planned after it.</summary>
-    public static readonly TimeSpan BeyondArmed = TimeSpan.FromSeconds(5);
+    /// <summary>Longer than <see cref="ShortArmAheadSetting"/>: a run that is due this long after a fault was planned after it.</summary>
+    public static readonly TimeSpan BeyondArmAhead = TimeSpan.FromSeconds(5);
 
     // On a busy machine, a new scheduler may be slow to find the nodes.
-    private const string NoHaste = "dcron.scheduler.no-node-grace=1m";
+    private const string LongNodeGraceSetting = "dcron.scheduler.no-node-grace=1m";
 
     private readonly TestNode?[] nodes;
 
@@ -29,27 +29,27 @@ public sealed class ThreeNodes : IAsyncDisposable
     /// <param name="settings">Additional HOCON for all nodes.</param>
     /// <param name="processes">How many nodes, counted from the first, are separate processes. The others run in the test process.</param>
     public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int processes) => StartAsync(
-        "postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], processes, node => node.UntilReadyAsync());
+        "postgresql.conf", $"{ConnectionStringSetting(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], processes, node => node.UntilReadyAsync());
 
     /// <summary>Starts three processes with the same seed list.</summary>
     /// <param name="order">The start order, as positions in the seed list.</param>
     /// <param name="beforeNext">Awaited after each node starts, before the next one does.</param>
     public static Task<ThreeNodes> StartAsync(string connectionString, string settings, int[] order, Func<TestNode, Task> beforeNext) =>
-        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: true, order, order.Length, beforeNext);
+        StartAsync("postgresql.conf", $"{ConnectionStringSetting(connectionString)}\n{settings}", withSeeds: true, order, order.Length, beforeNext);
 
     /// <summary>Starts any number of nodes on etcd. The first has the lowest address.</summary>
     /// <param name="more">An additional configuration file that ships with dcrond.</param>
     /// <param name="settings">Settings in <c>--set</c> syntax.</param>
     public static Task<ThreeNodes> StartOnEtcdAsync(EtcdServers etcd, int count, string more, string[] settings) => StartAsync(
         "etcd.conf",
-        $"include \"{TestNode.Conf(more)}\"\n{etcd.EndpointsSetting}",
+        $"include \"{TestNode.ConfigPath(more)}\"\n{etcd.EndpointsSetting}",
         withSeeds: more != "etcd.conf",
         [.. Enumerable.Range(0, count)],
         processes: count,
         _ => Task.CompletedTask,
         settings);
 
-    private static string OnPostgres(string connectionString) => $"dcron.postgresql.connection-string = {JsonSerializer.Serialize(connectionString)}";
+    private static string ConnectionStringSetting(string connectionString) => $"dcron.postgresql.connection-string = {JsonSerializer.Serialize(connectionString)}";
 
     private static async Task<ThreeNodes> StartAsync(
         string store, string settings, bool withSeeds, int[] order, int processes, Func<TestNode, Task> beforeNext, params string[] overrides)
@@ -61,15 +61,15 @@ public sealed class ThreeNodes : IAsyncDisposable
             var ports = FreePorts.Next(2 * count);
             Array.Sort(ports);
             var seeds = string.Join(",", ports[..count].Select(p => $"\"akka.tcp://dcron@127.0.0.1:{p}\""));
-            string[] more = withSeeds ? [NoHaste, $"akka.cluster.seed-nodes=[{seeds}]"] : [NoHaste];
+            string[] more = withSeeds ? [LongNodeGraceSetting, $"akka.cluster.seed-nodes=[{seeds}]"] : [LongNodeGraceSetting];
             var file = Path.Combine(cluster.Directory, "store.conf");
             await File.WriteAllTextAsync(file, settings);
             foreach (var i in order)
             {
                 var node = TestNode.Start(
-                    i < processes ? TestNode.AsProcess : InProcessNode.Of,
+                    i < processes ? TestNode.AsProcess : InProcessNode.FromCommand,
                     $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"),
-                    [.. more, .. overrides, $"dcron.node.tags.node=n{i + 1}"], TestNode.Conf(store), file);
+                    [.. more, .. overrides, $"dcron.node.tags.node=n{i + 1}"], TestNode.ConfigPath(store), file);
                 cluster.nodes[i] = node;
                 await beforeNext(node);
             }
@@ -97,14 +97,14 @@ public sealed class ThreeNodes : IAsyncDisposable
     }, () => AllLogs);
 
     /// <summary>Returns the active scheduler, as reported by the first running node.</summary>
-    public async Task<TestNode> SchedulerAsync()
+    public async Task<TestNode> GetActiveSchedulerAsync()
     {
         var living = Nodes.First(n => !n.HasExited);
         var name = (await living.GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("node").GetString();
         return Nodes.Single(n => n.Name == name);
     }
 
-    public async Task<long> TermAsync(TestNode asked) => (await asked.GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("term").GetInt64();
+    public async Task<long> GetTermAsync(TestNode asked) => (await asked.GetAsync("/api/cluster")).GetProperty("scheduler").GetProperty("term").GetInt64();
 
     public async ValueTask DisposeAsync()
     {

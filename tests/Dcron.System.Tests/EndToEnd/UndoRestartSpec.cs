@@ -15,7 +15,7 @@ public sealed class UndoRestartSpec
         foreach (var (title, isLast) in new[] { ("Delete 2 jobs", false), ("Edit tags, retries of 2 jobs", true) })
         {
             await node.Process.KillAsync();
-            node.Process.Restart(isLast ? InProcessNode.Of : null);
+            node.Process.Restart(isLast ? InProcessNode.FromCommand : null);
             await node.Process.UntilReadyAsync();
             Assert.Equal($"undone: {title}", (await node.DcronAsync("change", "undo", "--yes")).Out.Trim());
         }

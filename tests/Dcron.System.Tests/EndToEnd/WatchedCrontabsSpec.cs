@@ -24,52 +24,52 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         using var occupant = new TcpListener(IPAddress.Loopback, ports[0]);
         occupant.Start();
         systemd.Bind(new UnixDomainSocketEndPoint(Path.Combine(folder, "a.notify")));
-        Start("a", ports[0], ports[1], "single.conf");
-        var x = Start("x", ports[2], ports[3], "executor.conf", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}");
-        await UntilAsync("plain lines run offline", () => Runs("plain", "a").Count > 0 && Runs("plain", "x").Count > 0 && Runs("boot", "x").Count > 0);
-        Assert.Empty(Runs("shared"));
+        StartNode("a", ports[0], ports[1], "single.conf");
+        var x = StartNode("x", ports[2], ports[3], "executor.conf", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}");
+        await UntilAsync("plain lines run offline", () => ReadRuns("plain", "a").Count > 0 && ReadRuns("plain", "x").Count > 0 && ReadRuns("boot", "x").Count > 0);
+        Assert.Empty(ReadRuns("shared"));
         await UntilAsync("the boot can go on without the cluster", () => systemd.Available > 0);
 
         occupant.Stop();
         await Scheduler.UntilReadyAsync();
-        var (first, boot) = (Runs("plain", "x")[0], Runs("boot", "x")[0]);
+        var (first, boot) = (ReadRuns("plain", "x")[0], ReadRuns("boot", "x")[0]);
         await UntilOutputAsync(first, "v1\n");
         await UntilOutputAsync(boot, "begun\n");
-        await UntilAsync("the once line runs", () => Runs("shared").Count > 0);
+        await UntilAsync("the once line runs", () => ReadRuns("shared").Count > 0);
 
         // The file changes while the node is down, and the @reboot command outlives it.
         await x.KillAsync();
-        Deploy("x", "v2", "61 * * * * root true\n");
+        DeployCrontab("x", "v2", "61 * * * * root true\n");
         x.Restart();
-        await UntilAsync("the edited line runs", () => Runs("plain", "x v2").Count > 0);
+        await UntilAsync("the edited line runs", () => ReadRuns("plain", "x v2").Count > 0);
         var plain = first.Split('.')[0];
-        Assert.StartsWith($"{plain}.", Runs("plain", "x v2")[0]);
-        await UntilAsync("doctor names the line", async () => $"{await RunCliAsync("doctor")}".Contains($"{FileOf("x")}:8", StringComparison.Ordinal));
+        Assert.StartsWith($"{plain}.", ReadRuns("plain", "x v2")[0]);
+        await UntilAsync("doctor names the line", async () => $"{await RunCliAsync("doctor")}".Contains($"{GetCrontabPath("x")}:8", StringComparison.Ordinal));
         await File.WriteAllTextAsync(Path.Combine(folder, "gate"), "");
         await UntilOutputAsync(boot, "begun\nended\n");
         await UntilAsync("it succeeds",
             async () => $"{JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/executions/{boot}"))!["outcome"]}" == "Succeeded");
         Assert.Contains(plain, (await RunCliAsync("job pause plain")).Error, StringComparison.Ordinal);
         Assert.Contains("shared-", (await RunCliAsync("job history shared")).Out, StringComparison.Ordinal);
-        await AssertPrivateAsync();
+        await AssertDataIsPrivateAsync();
 
-        Deploy("a", "v2");
-        await UntilAsync("the new once line runs", () => Runs("shared", "v2").Count > 0);
+        DeployCrontab("a", "v2");
+        await UntilAsync("the new once line runs", () => ReadRuns("shared", "v2").Count > 0);
         await UntilAsync("x is linked again", async () => (await RunCliAsync($"run {plain} --wait")).ExitCode == 0);
 
-        File.Delete(FileOf("a"));
-        await UntilAsync("the linked executor runs the once line", () => Runs("shared", "x v2").Count > 0);
+        File.Delete(GetCrontabPath("a"));
+        await UntilAsync("the linked executor runs the once line", () => ReadRuns("shared", "x v2").Count > 0);
 
         // The watched jobs already exist in the cluster, and the restore applies their pauses from the backup.
         foreach (var command in new[] { $"job pause {plain}", $"backup create {folder}/backup", $"job resume {plain}", $"backup restore {folder}/backup" })
-            TestMachine.Done(await RunCliAsync(command));
+            TestMachine.AssertSucceeded(await RunCliAsync(command));
         Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
 
         foreach (var node in new[] { x, Scheduler }) Assert.Equal(0, await node.TerminateAsync());
         // The cluster's host also stops when the node retries its startup. Reporting that would make systemd stop the service.
-        Assert.Equal(["READY=1"], Notifications().Distinct());
-        Assert.Single(Runs("boot", "x"));
-        Assert.Distinct(Runs(""));
+        Assert.Equal(["READY=1"], ReadSystemdNotifications().Distinct());
+        Assert.Single(ReadRuns("boot", "x"));
+        Assert.Distinct(ReadRuns(""));
     }
 
     public async ValueTask DisposeAsync()
@@ -79,66 +79,66 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         await Folders.DeleteAsync(folder);
     }
 
-    private async Task AssertPrivateAsync()
+    private async Task AssertDataIsPrivateAsync()
     {
         var open = await new Command("find", Path.Combine(folder, "a"), Path.Combine(folder, "x"), "-perm", "/077", "!", "-type", "s").RunAsync();
-        Assert.True(open.Said.Length == 0, $"Other users can open:\n{open.Said}");
+        Assert.True(open.CombinedOutput.Length == 0, $"Other users can open:\n{open.CombinedOutput}");
         if (Environment.IsPrivilegedProcess) Assert.All([Scheduler.Log, (await RunCliAsync("doctor")).Out], text => Assert.Contains("'dcrond init'", text));
     }
 
-    private IEnumerable<string> Notifications()
+    private IEnumerable<string> ReadSystemdNotifications()
     {
         var buffer = new byte[256];
         while (systemd.Available > 0) yield return Encoding.UTF8.GetString(buffer, 0, systemd.Receive(buffer));
     }
 
-    private TestNode Start(string name, int port, int httpPort, string conf, params string[] settings)
+    private TestNode StartNode(string name, int port, int httpPort, string conf, params string[] settings)
     {
-        Deploy(name, "v1");
-        string[] all = [$"dcron.crontabs.system={FileOf(name)}", "dcron.executor.orphans=adopt", .. settings];
+        DeployCrontab(name, "v1");
+        string[] all = [$"dcron.crontabs.system={GetCrontabPath(name)}", "dcron.executor.orphans=adopt", .. settings];
         Dictionary<string, string> variables = nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
-        nodes.Add(TestNode.Start(TestNode.AsProcess, name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.Conf(conf)));
+        nodes.Add(TestNode.Start(TestNode.AsProcess, name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.ConfigPath(conf)));
         return nodes[^1];
     }
 
-    private string FileOf(string node) => Path.Combine(folder, $"{node}.d", "app");
+    private string GetCrontabPath(string node) => Path.Combine(folder, $"{node}.d", "app");
 
-    private void Deploy(string node, string version, string more = "")
+    private void DeployCrontab(string node, string version, string more = "")
     {
-        var note = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE {version} >>{folder}/runs";
+        var recordRun = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE {version} >>{folder}/runs";
         var next = Path.Combine(folder, "next");
         File.WriteAllText(next, $"""
             MAILTO=""
             # dcron: name=plain
-            @every 4s {note}; echo {version}
+            @every 4s {recordRun}; echo {version}
             # dcron: once name=shared
-            @every 3s {note}
+            @every 3s {recordRun}
             # dcron: name=boot
-            @reboot {note}; echo begun; until [ -e {folder}/gate ]; do sleep 1; done; echo ended
+            @reboot {recordRun}; echo begun; until [ -e {folder}/gate ]; do sleep 1; done; echo ended
             {more}
             """);
         if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
         Directory.CreateDirectory(Path.Combine(folder, $"{node}.d"));
-        File.Move(next, FileOf(node), overwrite: true);
+        File.Move(next, GetCrontabPath(node), overwrite: true);
     }
 
     /// <summary>The IDs of the executions that have started.</summary>
     /// <param name="detail">A node, a version, or both.</param>
-    private List<string> Runs(string job, string detail = "") =>
+    private List<string> ReadRuns(string job, string detail = "") =>
     [
         .. from line in File.Exists($"{folder}/runs") ? File.ReadAllLines($"{folder}/runs") : []
            where line.StartsWith(job, StringComparison.Ordinal) && line.Contains($" {detail}", StringComparison.Ordinal)
            select line.Split(' ')[0],
     ];
 
-    private Task<CliRun> RunCliAsync(string line) => CliRun.OfAsync(
+    private Task<CliRun> RunCliAsync(string line) => CliRun.RunAsync(
         line.Split(' '), endpointVariable: Scheduler.Http.BaseAddress!.ToString(), change: terminal => terminal with { Clock = TimeProvider.System });
 
     private Task UntilOutputAsync(string execution, string output) =>
         UntilAsync($"{execution} has printed '{output}'", async () => await Scheduler.Http.GetStringAsync($"/api/executions/{execution}/output") == output);
 
-    private Task UntilAsync(string what, Func<bool> holds) => UntilAsync(what, () => Task.FromResult(holds()));
+    private Task UntilAsync(string what, Func<bool> condition) => UntilAsync(what, () => Task.FromResult(condition()));
 
-    private Task UntilAsync(string what, Func<Task<bool>> holds) =>
-        Until.TrueAsync(what, holds, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
+    private Task UntilAsync(string what, Func<Task<bool>> condition) =>
+        Until.TrueAsync(what, condition, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
 }

@@ -9,11 +9,11 @@ namespace Dcron.SystemTests.Lists;
 /// <summary>Applies random changes, scheduler crashes and restarts to a real node. Every list from the read model must match the jobs fetched by name, including their revision and pause state.</summary>
 public sealed class ListsAgreeSpec : IAsyncLifetime
 {
-    private const int Names = 24;
+    private const int JobNameCount = 24;
     private const string Team = "payroll";
 
-    private readonly OneNode node = new(OneNode.UsualTimeout) { IsInProcess = true };
-    private readonly List<string> story = [];
+    private readonly OneNode node = new(OneNode.DefaultTimeoutSetting) { IsInProcess = true };
+    private readonly List<string> stepLog = [];
 
     public ValueTask InitializeAsync() => node.InitializeAsync();
 
@@ -32,39 +32,39 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
 
     private async Task RunAsync(int seed, int steps)
     {
-        story.Clear();
-        story.Add($"seed {seed}");
+        stepLog.Clear();
+        stepLog.Add($"seed {seed}");
         var random = new Random(seed);
         for (var step = 1; step <= steps; step++)
         {
-            await DoAsync(random);
-            if (step % 5 == 0) await CheckAsync();
+            await ApplyRandomStepAsync(random);
+            if (step % 5 == 0) await AssertAllListsAgreeAsync();
         }
     }
 
-    private async Task DoAsync(Random random)
+    private async Task ApplyRandomStepAsync(Random random)
     {
-        var job = $"j{random.Next(Names)}";
+        var job = $"j{random.Next(JobNameCount)}";
         switch (random.Next(40))
         {
-            case < 12: await PutAsync(job, random); break;
-            case < 20: await FollowAsync(job, random); break;
+            case < 12: await PutScheduledJobAsync(job, random); break;
+            case < 20: await PutDependentJobAsync(job, random); break;
             case < 25: await SendAsync(HttpMethod.Delete, $"/api/jobs/{job}"); break;
             case < 29: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/pause"); break;
             case < 32: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/resume"); break;
             case < 37: await SendAsync(HttpMethod.Post, $"/api/jobs/{job}/run"); break;
             case < 39:
-                story.Add("the scheduler dies");
-                InProcessNode.StrikeScheduler(node.Process);
+                stepLog.Add("the scheduler dies");
+                InProcessNode.KillScheduler(node.Process);
                 break;
             default:
-                story.Add("the node starts again");
+                stepLog.Add("the node starts again");
                 await node.Process.RestartAsync();
                 break;
         }
     }
 
-    private Task PutAsync(string job, Random random) => SendAsync(HttpMethod.Put, $"/api/jobs/{job}", new
+    private Task PutScheduledJobAsync(string job, Random random) => SendAsync(HttpMethod.Put, $"/api/jobs/{job}", new
     {
         schedule = random.Next(3) == 0 ? "@manually" : "0 12 * * *",
         description = $"version {random.Next(100)}",
@@ -72,9 +72,9 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
         work = new { kind = "noop" },
     });
 
-    private Task FollowAsync(string job, Random random)
+    private Task PutDependentJobAsync(string job, Random random)
     {
-        var parents = Enumerable.Range(0, 1 + random.Next(3)).Select(_ => $"j{random.Next(Names)}").Where(p => p != job).Distinct().ToArray();
+        var parents = Enumerable.Range(0, 1 + random.Next(3)).Select(_ => $"j{random.Next(JobNameCount)}").Where(p => p != job).Distinct().ToArray();
         return SendAsync(HttpMethod.Put, $"/api/jobs/{job}", new { after = new { jobs = parents.Length > 0 ? parents : ["another"] }, work = new { kind = "noop" } });
     }
 
@@ -88,35 +88,35 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
             using var answer = await node.Http.SendAsync(request);
             status = answer.StatusCode;
             return status != HttpStatusCode.ServiceUnavailable;
-        }, Story);
-        story.Add($"{method} {path} {JsonSerializer.Serialize(body)}: {(int)status}");
-        Assert.True((int)status < 500, Story());
+        }, FormatStepLog);
+        stepLog.Add($"{method} {path} {JsonSerializer.Serialize(body)}: {(int)status}");
+        Assert.True((int)status < 500, FormatStepLog());
     }
 
-    private async Task CheckAsync()
+    private async Task AssertAllListsAgreeAsync()
     {
         var jobs = new List<JsonElement>();
-        for (var i = 0; i < Names; i++)
-            if (await FindAsync($"j{i}") is { } job) jobs.Add(job);
+        for (var i = 0; i < JobNameCount; i++)
+            if (await FindJobAsync($"j{i}") is { } job) jobs.Add(job);
 
-        await AgreesAsync("/api/jobs", ShownOf(jobs), () => PagesAsync("/api/jobs?limit=7"));
-        await AgreesAsync("the search", ShownOf(jobs.Where(j => Text(j, "description").StartsWith("version", StringComparison.Ordinal))), () => PagesAsync("/api/jobs?q=version&sort=-last"));
-        await AgreesAsync("the filter by label", ShownOf(jobs.Where(IsOfTeam)), () => PagesAsync($"/api/jobs?label=team%3D{Team}"));
-        await AgreesAsync("the filter by state", ShownOf(jobs.Where(IsPaused)), () => PagesAsync("/api/jobs?state=paused"));
-        await AgreesAsync("the export", WrittenOf(jobs), ExportedAsync);
-        await AgreesAsync("Dkron's list", NamesOf(jobs), async () => NamesOf((await GetAsync("/v1/jobs")).EnumerateArray()));
-        await AgreesAsync("the timeline", $"{jobs.Count(j => Text(j, "schedule") == "0 12 * * *" && !IsPaused(j))} due", PlannedAsync);
-        await AgreesAsync("the page", NamesOf(jobs), PageAsync);
+        await UntilListAgreesAsync("/api/jobs", FormatRevisions(jobs), () => ReadAllPagesAsync("/api/jobs?limit=7"));
+        await UntilListAgreesAsync("the search", FormatRevisions(jobs.Where(j => GetStringOrEmpty(j, "description").StartsWith("version", StringComparison.Ordinal))), () => ReadAllPagesAsync("/api/jobs?q=version&sort=-last"));
+        await UntilListAgreesAsync("the filter by label", FormatRevisions(jobs.Where(HasTeamLabel)), () => ReadAllPagesAsync($"/api/jobs?label=team%3D{Team}"));
+        await UntilListAgreesAsync("the filter by state", FormatRevisions(jobs.Where(IsPaused)), () => ReadAllPagesAsync("/api/jobs?state=paused"));
+        await UntilListAgreesAsync("the export", FormatDescriptions(jobs), ReadExportAsync);
+        await UntilListAgreesAsync("Dkron's list", FormatNames(jobs), async () => FormatNames((await GetAsync("/v1/jobs")).EnumerateArray()));
+        await UntilListAgreesAsync("the timeline", $"{jobs.Count(j => GetStringOrEmpty(j, "schedule") == "0 12 * * *" && !IsPaused(j))} due", ReadPlannedCountAsync);
+        await UntilListAgreesAsync("the page", FormatNames(jobs), ReadJobsPageAsync);
     }
 
     // Polls, because the read model may lag briefly.
-    private async Task AgreesAsync(string list, string byName, Func<Task<string>> read)
+    private async Task UntilListAgreesAsync(string list, string byName, Func<Task<string>> read)
     {
         var shown = "";
-        await Until.TrueAsync($"{list} agrees", async () => (shown = await read()) == byName, () => $"by name:  {byName}\nby {list}: {shown}\n{Story()}");
+        await Until.TrueAsync($"{list} agrees", async () => (shown = await read()) == byName, () => $"by name:  {byName}\nby {list}: {shown}\n{FormatStepLog()}");
     }
 
-    private async Task<JsonElement?> FindAsync(string job)
+    private async Task<JsonElement?> FindJobAsync(string job)
     {
         JsonElement? found = null;
         await Until.TrueAsync($"{job} is answered for", async () =>
@@ -124,11 +124,11 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
             using var answer = await node.Http.GetAsync($"/api/jobs/{job}");
             if (answer.IsSuccessStatusCode) found = await answer.Content.ReadFromJsonAsync<JsonElement>();
             return answer.IsSuccessStatusCode || answer.StatusCode == HttpStatusCode.NotFound;
-        }, Story);
+        }, FormatStepLog);
         return found;
     }
 
-    private async Task<string> PagesAsync(string path)
+    private async Task<string> ReadAllPagesAsync(string path)
     {
         var found = new List<JsonElement>();
         for (string? cursor = ""; cursor is not null;)
@@ -138,13 +138,13 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
             cursor = page.GetProperty("next").GetString();
         }
 
-        return ShownOf(found);
+        return FormatRevisions(found);
     }
 
-    private async Task<string> ExportedAsync() =>
-        WrittenOf((await node.Http.GetStringAsync("/api/jobs:export")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement));
+    private async Task<string> ReadExportAsync() =>
+        FormatDescriptions((await node.Http.GetStringAsync("/api/jobs:export")).Split('\n', StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement));
 
-    private async Task<string> PlannedAsync()
+    private async Task<string> ReadPlannedCountAsync()
     {
         var day = TimeProvider.System.GetUtcNow().UtcDateTime.Date.AddDays(3);
         var timeline = await GetAsync($"/api/timeline?from={day:yyyy-MM-dd}T00:00:00Z&step=1d");
@@ -152,28 +152,28 @@ public sealed class ListsAgreeSpec : IAsyncLifetime
     }
 
     // Reads the prerendered HTML, as a browser gets it before the page is interactive.
-    private async Task<string> PageAsync()
+    private async Task<string> ReadJobsPageAsync()
     {
         var page = await node.Http.GetStringAsync("/jobs");
-        return string.Join(", ", Enumerable.Range(0, Names).Select(i => $"j{i}").Where(j => page.Contains($"jobs/{j}\"", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
+        return string.Join(", ", Enumerable.Range(0, JobNameCount).Select(i => $"j{i}").Where(j => page.Contains($"jobs/{j}\"", StringComparison.Ordinal)).Order(StringComparer.Ordinal));
     }
 
     private Task<JsonElement> GetAsync(string path) => node.Http.GetFromJsonAsync<JsonElement>(path);
 
-    private static string NamesOf(IEnumerable<JsonElement> jobs) => Joined(jobs, _ => "");
+    private static string FormatNames(IEnumerable<JsonElement> jobs) => FormatJobs(jobs, _ => "");
 
-    private static string ShownOf(IEnumerable<JsonElement> jobs) => Joined(jobs, j => $"@{j.GetProperty("revision").GetInt64()}{(IsPaused(j) ? " paused" : "")}");
+    private static string FormatRevisions(IEnumerable<JsonElement> jobs) => FormatJobs(jobs, j => $"@{j.GetProperty("revision").GetInt64()}{(IsPaused(j) ? " paused" : "")}");
 
-    private static string WrittenOf(IEnumerable<JsonElement> jobs) => Joined(jobs, j => $" ({Text(j, "description")})");
+    private static string FormatDescriptions(IEnumerable<JsonElement> jobs) => FormatJobs(jobs, j => $" ({GetStringOrEmpty(j, "description")})");
 
-    private static string Joined(IEnumerable<JsonElement> jobs, Func<JsonElement, string> fact) =>
-        string.Join(", ", jobs.Select(j => Text(j, "name") + fact(j)).Order(StringComparer.Ordinal));
+    private static string FormatJobs(IEnumerable<JsonElement> jobs, Func<JsonElement, string> fact) =>
+        string.Join(", ", jobs.Select(j => GetStringOrEmpty(j, "name") + fact(j)).Order(StringComparer.Ordinal));
 
-    private static string Text(JsonElement job, string member) => job.TryGetProperty(member, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
+    private static string GetStringOrEmpty(JsonElement job, string member) => job.TryGetProperty(member, out var value) && value.ValueKind == JsonValueKind.String ? value.GetString()! : "";
 
-    private static bool IsOfTeam(JsonElement job) => job.TryGetProperty("labels", out var labels) && labels.TryGetProperty("team", out _);
+    private static bool HasTeamLabel(JsonElement job) => job.TryGetProperty("labels", out var labels) && labels.TryGetProperty("team", out _);
 
-    private static bool IsPaused(JsonElement job) => Text(job, "state") == "paused";
+    private static bool IsPaused(JsonElement job) => GetStringOrEmpty(job, "state") == "paused";
 
-    private string Story() => string.Join('\n', story);
+    private string FormatStepLog() => string.Join('\n', stepLog);
 }

@@ -14,7 +14,7 @@ public sealed class StartPagesSpec
     // DebSpec and ImageSpec run this page's commands with the real packages.
     private const string Installation = "docs/start/installation.md";
 
-    private const string NextStep = "--- next step ---";
+    private const string StepSeparator = "--- next step ---";
 
     private const string CreateCrontab = """
         cat > ~/crontab <<'END'
@@ -50,7 +50,7 @@ public sealed class StartPagesSpec
         string[] pages = [.. tutorials, Installation, "docs/start/concepts.md"];
 
         Assert.Equal(pages.Order(StringComparer.Ordinal), Page.Files("docs/start", "*.md").Order(StringComparer.Ordinal));
-        Assert.All(tutorials, page => Assert.NotEmpty(Steps(page)));
+        Assert.All(tutorials, page => Assert.NotEmpty(ReadSteps(page)));
     }
 
     [Theory]
@@ -58,7 +58,7 @@ public sealed class StartPagesSpec
     [InlineData("```bash\ndcron job list\n```\n")]
     [InlineData("```console\ndcron job list\n```\n")]
     [InlineData("1. List the jobs:\n\n   ```sh\n   dcron job list\n   ```\n")]
-    public void A_block_that_would_not_be_run_is_rejected(string text) => Assert.NotNull(Record.Exception(() => StepsOf(new Page("page.md", text))));
+    public void A_block_that_would_not_be_run_is_rejected(string text) => Assert.NotNull(Record.Exception(() => ParseSteps(new Page("page.md", text))));
 
     [Fact]
     public void Output_comparison_ignores_times_and_standby_names_but_not_words()
@@ -73,22 +73,22 @@ public sealed class StartPagesSpec
     [Fact]
     public Task The_first_job_and_both_migrations_work_as_shown()
     {
-        var readme = Page.Of("README.md");
-        var ofReadme = readme.Blocks.Where(block => block.Language == "console").SelectMany(block => StepsOf(readme, block.Language, block.Text)).ToList();
+        var readme = Page.Load("README.md");
+        var ofReadme = readme.Blocks.Where(block => block.Language == "console").SelectMany(block => ParseSteps(readme, block.Language, block.Text)).ToList();
         Assert.NotEmpty(ofReadme);
 
         return RunAsync(
         [
-            Setup(StartDkron), .. Steps(FirstJob), .. ofReadme,
-            Setup(CreateCrontab), .. Steps(FromCron), Setup("cmp ~/crontab crontab.saved"),
-            Setup(CreateDkronJobs), .. Steps(FromDkron), Setup("""curl -fsS http://dkron:8080/v1/jobs/backup | grep '"disabled":true'"""),
+            Setup(StartDkron), .. ReadSteps(FirstJob), .. ofReadme,
+            Setup(CreateCrontab), .. ReadSteps(FromCron), Setup("cmp ~/crontab crontab.saved"),
+            Setup(CreateDkronJobs), .. ReadSteps(FromDkron), Setup("""curl -fsS http://dkron:8080/v1/jobs/backup | grep '"disabled":true'"""),
         ]);
     }
 
     [Fact]
-    public Task The_first_cluster_fails_over_as_shown() => RunAsync([Setup("etcd --version"), .. Steps(FirstCluster)]);
+    public Task The_first_cluster_fails_over_as_shown() => RunAsync([Setup("etcd --version"), .. ReadSteps(FirstCluster)]);
 
-    private static IReadOnlyList<Step> Steps(string page) => StepsOf(Page.Of(page));
+    private static IReadOnlyList<Step> ReadSteps(string page) => ParseSteps(Page.Load(page));
 
     private static Step Setup(string commands) => new(nameof(StartPagesSpec), commands, []);
 
@@ -100,11 +100,11 @@ public sealed class StartPagesSpec
         {
             // "bash -e" alone would miss a failure on the left of "&&".
             var script = Path.Combine(home, "steps.sh");
-            await File.WriteAllLinesAsync(script, steps.Select(step => $"{step.Commands}\ntest $? = 0\necho '{NextStep}'"));
+            await File.WriteAllLinesAsync(script, steps.Select(step => $"{step.Commands}\ntest $? = 0\necho '{StepSeparator}'"));
             var machine = Repository.PathOf("tests/Dcron.System.Tests/Manual/tutorial-machine.sh");
             var ended = await new Command("bash", machine, TestNode.Program, Cli, script) { Folder = home }.RunAsync();
 
-            var outputs = ended.Said.Split(NextStep + "\n");
+            var outputs = ended.CombinedOutput.Split(StepSeparator + "\n");
             var session = string.Concat(steps.Zip(outputs, (step, output) => $"$ {step.Commands}\n{output}"));
             TestContext.Current.TestOutputHelper?.WriteLine(session);
             Assert.True(ended.ExitCode == 0 && outputs.Length == steps.Count + 1, $"The last of these steps ended with {ended.ExitCode}:\n{session}");

@@ -9,14 +9,14 @@ internal static partial class Transcript
     public const string NeedsSeveralMachines = "<!-- needs several machines -->";
 
     /// <summary>Fails the test if a block is neither a step nor marked, so that no block is silently untested.</summary>
-    public static IReadOnlyList<Step> StepsOf(Page page)
+    public static IReadOnlyList<Step> ParseSteps(Page page)
     {
-        var unmarked = page with { Text = Marked().Replace(page.Text, "") };
+        var unmarked = page with { Text = MarkedBlock().Replace(page.Text, "") };
         Assert.False(AnyFence().IsMatch(unmarked.Prose), $"{page} has a code block that cannot be read. Use an unindented fence of three backticks.");
-        return [.. unmarked.Blocks.SelectMany(block => StepsOf(page, block.Language, block.Text))];
+        return [.. unmarked.Blocks.SelectMany(block => ParseSteps(page, block.Language, block.Text))];
     }
 
-    public static IEnumerable<Step> StepsOf(Page page, string language, string text)
+    public static IEnumerable<Step> ParseSteps(Page page, string language, string text)
     {
         if (language == "sh") return [new Step(page.Path, text, [])];
         Assert.True(
@@ -29,7 +29,7 @@ internal static partial class Transcript
     }
 
     /// <summary>Masks values that vary between runs: times, IDs, tokens, terms, column widths, and the choice between the standbys n2 and n3.</summary>
-    private static string Normalize(string line) => string.Join(' ', Varying().Replace(line, "*").Split(' ', StringSplitOptions.RemoveEmptyEntries));
+    private static string Normalize(string line) => string.Join(' ', VaryingValue().Replace(line, "*").Split(' ', StringSplitOptions.RemoveEmptyEntries));
 
     private const RegexOptions Options = RegexOptions.Multiline | RegexOptions.ExplicitCapture;
 
@@ -37,10 +37,10 @@ internal static partial class Transcript
         @"\d{4}-?\d\d-?\d\dT[\d:.]+Z(\.k[0-9a-f]+)?|dcron_api_\S+|(?<=(cluster|context) )c[0-9a-f]+\b|(?<=term )\d+|\bn[23]\b";
 
     [GeneratedRegex(VaryingPattern, Options, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Varying();
+    private static partial Regex VaryingValue();
 
     [GeneratedRegex($@"^{NeedsSeveralMachines}\n```.*?^```$", Options | RegexOptions.Singleline, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex Marked();
+    private static partial Regex MarkedBlock();
 
     [GeneratedRegex("```|~~~", Options, matchTimeoutMilliseconds: 10_000)]
     private static partial Regex AnyFence();

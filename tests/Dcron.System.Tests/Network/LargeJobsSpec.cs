@@ -21,7 +21,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
     [Fact]
     public async Task Maximum_size_jobs_survive_a_restart_and_are_run_listed_and_restored_remotely()
     {
-        var scheduler = Start("scheduler", "single.conf", "akka.cluster.roles=scheduler,api");
+        var scheduler = StartNode("scheduler", "single.conf", "akka.cluster.roles=scheduler,api");
         await UntilLoggedAsync(scheduler, "dcron is ready");
         var large = new LargeJobs(Seed, scheduler.Http.BaseAddress!);
         var jobs = large.All().ToList();
@@ -37,8 +37,8 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         await scheduler.UntilReadyAsync();
 
         var seeds = $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{scheduler.Port}";
-        var member = Start("member", "api.conf", seeds, "akka.cluster.roles=executor,api");
-        Start("linked", "executor.conf", seeds, "dcron.node.connection=link");
+        var member = StartNode("member", "api.conf", seeds, "akka.cluster.roles=executor,api");
+        StartNode("linked", "executor.conf", seeds, "dcron.node.connection=link");
         await UntilAsync("both executors are up", async () => Items(await scheduler.GetAsync("/api/nodes?role=executor&status=up")).Count == 2);
         await UntilAsync("the member lists all jobs", async () => Items(await member.GetAsync("/api/jobs")).Count == jobs.Count + 1);
         using var backup = await member.Http.PostAsync("/api/backup:create", null, Cancel);
@@ -50,11 +50,11 @@ public sealed class LargeJobsSpec : IAsyncDisposable
 
         foreach (var (document, outcome) in jobs)
         {
-            var execution = await EndAsync(member, (string)document["name"]!);
+            var execution = await WaitForResultAsync(member, (string)document["name"]!);
             Assert.True(execution.GetProperty("outcome").GetString() == outcome, $"{document["name"]}: {execution.GetProperty("reason")}");
         }
 
-        Assert.Contains("too large to send", (await EndAsync(scheduler, oversized)).GetProperty("reason").GetString(), StringComparison.Ordinal);
+        Assert.Contains("too large to send", (await WaitForResultAsync(scheduler, oversized)).GetProperty("reason").GetString(), StringComparison.Ordinal);
         using var refused = await member.Http.GetAsync($"/api/jobs/{oversized}/why", Cancel);
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
         Assert.Contains("node of the active scheduler", await refused.Content.ReadAsStringAsync(Cancel), StringComparison.Ordinal);
@@ -103,7 +103,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
         return name;
 
         JsonObject Members(string prefix, int count, int bytes) =>
-            new(Enumerable.Range(0, count).Select(i => KeyValuePair.Create($"{prefix}{i}", (JsonNode?)large.Text(bytes))));
+            new(Enumerable.Range(0, count).Select(i => KeyValuePair.Create($"{prefix}{i}", (JsonNode?)large.CreateText(bytes))));
     }
 
     private static Task PutDependentAsync(TestNode node, JsonObject document)
@@ -115,7 +115,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
 
     private static async Task SendAsync(TestNode node, HttpMethod method, string path, JsonNode body)
     {
-        using var request = new HttpRequestMessage(method, path) { Content = new StringContent(LargeJobs.Json(body), Encoding.UTF8, "application/json") };
+        using var request = new HttpRequestMessage(method, path) { Content = new StringContent(LargeJobs.ToJson(body), Encoding.UTF8, "application/json") };
         using var answer = await node.Http.SendAsync(request, Cancel);
         if (answer.IsSuccessStatusCode) return;
         Assert.Fail($"{method} {path}: {(int)answer.StatusCode} {await answer.Content.ReadAsStringAsync(Cancel)}\n{node.Log}");
@@ -123,7 +123,7 @@ public sealed class LargeJobsSpec : IAsyncDisposable
 
     private static List<JsonElement> Items(JsonElement page) => [.. page.GetProperty("items").EnumerateArray()];
 
-    private async Task<JsonElement> EndAsync(TestNode node, string job)
+    private async Task<JsonElement> WaitForResultAsync(TestNode node, string job)
     {
         List<JsonElement> executions = [];
         await UntilAsync($"{job} has ended", async () =>
@@ -137,10 +137,10 @@ public sealed class LargeJobsSpec : IAsyncDisposable
     private Task UntilAsync(string phase, Func<Task<bool>> condition) =>
         Until.TrueAsync(phase, condition, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
 
-    private TestNode Start(string name, string config, params string[] settings)
+    private TestNode StartNode(string name, string config, params string[] settings)
     {
         var ports = FreePorts.Next(2);
-        nodes.Add(TestNode.Start(InProcessNode.Of, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.Conf(config)));
+        nodes.Add(TestNode.Start(InProcessNode.FromCommand, name, ports[0], ports[1], Path.Combine(folder, name), settings, TestNode.ConfigPath(config)));
         return nodes[^1];
     }
 }

@@ -14,7 +14,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private RunFile Runs => new(Path.Combine(folder, "runs"));
 
     /// <summary>The scheduler node that stays up and answers the test's requests.</summary>
-    private TestNode Asked => nodes[1];
+    private TestNode Survivor => nodes[1];
 
     [Fact]
     public async Task Linked_executors_keep_the_guarantees_through_failover_suspend_crash_and_operator_commands()
@@ -24,30 +24,30 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
             "akka.cluster.roles=scheduler,api", "dcron.scheduler.no-node-grace=5m", "dcron.scheduler.doubt-grace=5m",
             $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}",
         ];
-        var first = Start("a", "postgresql.conf", scheduler);
+        var first = StartNode("a", "postgresql.conf", scheduler);
         await UntilLoggedAsync(first, "dcron is ready");
-        await UntilLoggedAsync(Start("b", "postgresql.conf", scheduler), "dcron is ready");
-        var (x, y) = (StartExecutor("x", first), StartExecutor("y", first, Asked));
-        await UntilUpAsync("x y");
-        await Asked.PutJobAsync(RunFile.Job, Runs.Document("* * * * * *", misfire: "all"));
-        await UntilItRunsAsync();
+        await UntilLoggedAsync(StartNode("b", "postgresql.conf", scheduler), "dcron is ready");
+        var (x, y) = (StartExecutor("x", first), StartExecutor("y", first, Survivor));
+        await UntilLinkedAsync("x y");
+        await Survivor.PutJobAsync(RunFile.Job, Runs.CreateJobDocument("* * * * * *", misfire: "all"));
+        await UntilNextRunAsync();
         Assert.Matches(@"\nx +1 +1 +0 .*\ny +1 +1 +0 ", await DcronAsync("node list --role executor --group-by host"));
 
-        await CloneAsync(x);
-        await TakeOverWhileWorkRunsAsync(first);
-        await SleepUntilTakenOutAsync(y);
-        await CrashAsync(y);
+        await StartDuplicateNodeAsync(x);
+        await FailOverDuringRunAsync(first);
+        await SuspendUntilDownedAsync(y);
+        await CrashAndRestartAsync(y);
         await DcronAsync("node drain y --wait 2m");
         await DcronAsync("cluster leave y");
         await UntilLoggedAsync(y, "dcrond has stopped");
-        await UntilUpAsync("x");
-        await UntilItRunsAsync();
+        await UntilLinkedAsync("x");
+        await UntilNextRunAsync();
         await UntilAsync("the clone is forgotten", async () => !await HasNameClashAsync());
 
         // Only attempts that were starting during the suspend or the crash may be lost.
-        var unrun = await Runs.UnrunAsync(Asked, AllLogs);
+        var unrun = await Runs.FindMissingRunsAsync(Survivor, AllLogs);
         Assert.All(unrun, due => Assert.Equal("Lost y", $"{due.GetProperty("outcome")} {due.GetProperty("node")}"));
-        (await Asked.Http.PostAsJsonAsync("/api/cluster/down?force=true", new { node = "x", reason = "its disk burns" })).EnsureSuccessStatusCode();
+        (await Survivor.Http.PostAsJsonAsync("/api/cluster/down?force=true", new { node = "x", reason = "its disk burns" })).EnsureSuccessStatusCode();
         await UntilLoggedAsync(x, "its disk burns");
     }
 
@@ -57,76 +57,76 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await Folders.DeleteAsync(folder);
     }
 
-    private async Task CloneAsync(TestNode original)
+    private async Task StartDuplicateNodeAsync(TestNode original)
     {
         var ports = FreePorts.Next(2);
-        string[] settings = [$"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Asked.Port}"];
-        await using var clone = TestNode.Start(InProcessNode.Of, original.Name, ports[0], ports[1], $"{folder}/clone", settings, "executor.conf");
+        string[] settings = [$"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Survivor.Port}"];
+        await using var clone = TestNode.Start(InProcessNode.FromCommand, original.Name, ports[0], ports[1], $"{folder}/clone", settings, "executor.conf");
         await UntilAsync("the clone is reported", HasNameClashAsync);
     }
 
-    private async Task<bool> HasNameClashAsync() => $"{await Asked.GetAsync("/api/findings")}".Contains("name-clash", StringComparison.Ordinal);
+    private async Task<bool> HasNameClashAsync() => $"{await Survivor.GetAsync("/api/findings")}".Contains("name-clash", StringComparison.Ordinal);
 
-    private async Task TakeOverWhileWorkRunsAsync(TestNode scheduler)
+    private async Task FailOverDuringRunAsync(TestNode scheduler)
     {
         var gate = Path.Combine(folder, "gate");
         var work = new { kind = "shell", command = $"echo begun; until [ -e {gate} ]; do sleep 1; done" };
-        await Asked.PutJobAsync("long", new { schedule = "@manually", work, target = new { tags = new { host = "x" } } });
+        await Survivor.PutJobAsync("long", new { schedule = "@manually", work, target = new { tags = new { host = "x" } } });
         await DcronAsync("job run long");
-        var id = (await Asked.GetAsync("/api/jobs/long/executions")).GetProperty("items")[0].GetProperty("id").GetString();
-        await UntilAsync("live output comes", async () => await Asked.Http.GetStringAsync($"/api/executions/{id}/output") == "begun\n");
+        var id = (await Survivor.GetAsync("/api/jobs/long/executions")).GetProperty("items")[0].GetProperty("id").GetString();
+        await UntilAsync("live output comes", async () => await Survivor.Http.GetStringAsync($"/api/executions/{id}/output") == "begun\n");
         await UntilAsync("x says what it runs", async () => (await DcronAsync("node show x")).Contains(id!, StringComparison.Ordinal));
 
         await scheduler.KillAsync();
-        await UntilLoggedAsync(Asked, "began on node b");
+        await UntilLoggedAsync(Survivor, "began on node b");
         await File.WriteAllTextAsync(gate, "");
-        await UntilAsync("it ends well", async () => $"{JsonNode.Parse(await Asked.Http.GetStringAsync($"/api/executions/{id}"))!["outcome"]}" == "Succeeded");
+        await UntilAsync("it ends well", async () => $"{JsonNode.Parse(await Survivor.Http.GetStringAsync($"/api/executions/{id}"))!["outcome"]}" == "Succeeded");
     }
 
     // On resume, the node still holds overdue attempts, some of which have moved to another node.
-    private async Task SleepUntilTakenOutAsync(TestNode node)
+    private async Task SuspendUntilDownedAsync(TestNode node)
     {
         await node.SignalAsync("STOP");
         var asleep = TimeProvider.System.GetUtcNow();
-        await UntilLoggedAsync(Asked, $"Node {node.Name} was downed: no scheduler node received its heartbeats");
-        await UntilItRunsAsync(TimeSpan.FromSeconds(5));
+        await UntilLoggedAsync(Survivor, $"Node {node.Name} was downed: no scheduler node received its heartbeats");
+        await UntilNextRunAsync(TimeSpan.FromSeconds(5));
         await node.SignalAsync("CONT");
         await UntilLoggedAsync(node, "this node was removed from the cluster");
         await UntilAsync("it has ended", () => Task.FromResult(node.HasExited));
         node.Restart();
-        await UntilUpAsync("x y");
-        Assert.DoesNotContain(await Runs.UnrunAsync(Asked, AllLogs), due => due.GetProperty("due").GetDateTimeOffset() > asleep);
+        await UntilLinkedAsync("x y");
+        Assert.DoesNotContain(await Runs.FindMissingRunsAsync(Survivor, AllLogs), due => due.GetProperty("due").GetDateTimeOffset() > asleep);
     }
 
-    private async Task CrashAsync(TestNode node)
+    private async Task CrashAndRestartAsync(TestNode node)
     {
         await node.KillAsync();
-        await UntilLoggedAsync(Asked, $"Node {node.Name} was downed: it has crashed");
+        await UntilLoggedAsync(Survivor, $"Node {node.Name} was downed: it has crashed");
         // The node list lags behind the log, so the dead process could be mistaken for the restarted one.
-        await UntilUpAsync("x");
+        await UntilLinkedAsync("x");
         node.Restart();
-        await UntilUpAsync("x y");
+        await UntilLinkedAsync("x y");
     }
 
-    private TestNode StartExecutor(string name, params TestNode[] seeds) => Start(
+    private TestNode StartExecutor(string name, params TestNode[] seeds) => StartNode(
         name, "executor.conf", $"dcron.node.tags.host={name}",
         $"akka.cluster.seed-nodes={string.Join(',', seeds.Select(seed => $"akka.tcp://dcron@127.0.0.1:{seed.Port}"))}");
 
-    private TestNode Start(string name, string conf, params string[] settings)
+    private TestNode StartNode(string name, string conf, params string[] settings)
     {
         var ports = FreePorts.Next(2);
-        nodes.Add(TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), [TestNode.DetectsPauses, .. settings], TestNode.Conf(conf)));
+        nodes.Add(TestNode.Start(name, ports[0], ports[1], Path.Combine(folder, name), [TestNode.DetectsPauses, .. settings], TestNode.ConfigPath(conf)));
         return nodes[^1];
     }
 
     private async Task<string> DcronAsync(string line) =>
-        TestMachine.Done(await CliRun.OfAsync(line.Split(' '), endpointVariable: Asked.Http.BaseAddress!.ToString()));
+        TestMachine.AssertSucceeded(await CliRun.RunAsync(line.Split(' '), endpointVariable: Survivor.Http.BaseAddress!.ToString()));
 
-    private Task UntilUpAsync(string names) => UntilAsync($"{names} are linked", async () => names == string.Join(' ',
-        from node in (await Asked.GetAsync("/api/nodes?status=linked")).GetProperty("items").EnumerateArray()
+    private Task UntilLinkedAsync(string names) => UntilAsync($"{names} are linked", async () => names == string.Join(' ',
+        from node in (await Survivor.GetAsync("/api/nodes?status=linked")).GetProperty("items").EnumerateArray()
         select $"{node.GetProperty("armed")}" == "" ? "without a pulse" : node.GetProperty("name").GetString()));
 
-    private Task UntilItRunsAsync(TimeSpan ahead = default)
+    private Task UntilNextRunAsync(TimeSpan ahead = default)
     {
         var after = TimeProvider.System.GetUtcNow() + ahead;
         return UntilAsync($"a run due after {after:T}", () => Task.FromResult(Runs.Read().Any(run => run.Due > after)));
@@ -135,7 +135,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private Task UntilLoggedAsync(TestNode node, string text) =>
         UntilAsync($"{node.Name} logs '{text}'", () => Task.FromResult(node.Log.Contains(text, StringComparison.Ordinal)));
 
-    private Task UntilAsync(string what, Func<Task<bool>> holds) => Until.TrueAsync(what, holds, AllLogs);
+    private Task UntilAsync(string what, Func<Task<bool>> condition) => Until.TrueAsync(what, condition, AllLogs);
 
     private string AllLogs() => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}"));
 }

@@ -7,12 +7,12 @@ using Microsoft.Win32.SafeHandles;
 namespace Dcron.SystemTests.Network;
 
 /// <summary>A simulated machine: a network namespace with an address and its own home directory.</summary>
-internal sealed record Machine(string Name, string Address, string Space, string Home)
+internal sealed record Machine(string Name, string Address, string NetworkNamespace, string Home)
 {
     public string DataDir => Path.Combine(Home, "data");
 
     /// <summary>The command prefix that runs a program on this machine.</summary>
-    public string[] Inside => ["ip", "netns", "exec", Space, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
+    public string[] CommandPrefix => ["ip", "netns", "exec", NetworkNamespace, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
 }
 
 /// <summary>Simulated machines on one network bridge. Needs root. The bridge has its own namespace, because Chromium aborts the requests of concurrent UI tests whenever an address of the host changes.</summary>
@@ -59,8 +59,8 @@ internal sealed partial class Machines : IAsyncDisposable
     /// <summary>Kills every process on the machine with SIGKILL.</summary>
     public static Task KillAsync(Machine machine) => Until.TrueAsync($"nothing runs on {machine.Name}", async () =>
     {
-        var processes = (await ProgramRun.OfAsync(["ip", "netns", "pids", machine.Space])).OutLines;
-        if (processes.Length > 0) await ProgramRun.OfAsync(["kill", "-KILL", .. processes]);
+        var processes = (await ProgramRun.RunAsync(["ip", "netns", "pids", machine.NetworkNamespace])).OutLines;
+        if (processes.Length > 0) await ProgramRun.RunAsync(["kill", "-KILL", .. processes]);
         return processes.Length == 0;
     });
 
@@ -69,7 +69,7 @@ internal sealed partial class Machines : IAsyncDisposable
         foreach (var machine in all)
         {
             await KillAsync(machine);
-            await IpAsync($"netns del {machine.Space}");
+            await IpAsync($"netns del {machine.NetworkNamespace}");
         }
 
         if (all.Count > 0) await IpAsync($"netns del {bridge}");
@@ -94,7 +94,7 @@ internal sealed partial class Machines : IAsyncDisposable
     {
         foreach (var command in commands)
         {
-            var run = await ProgramRun.OfAsync(["ip", .. command.Split(' ')]);
+            var run = await ProgramRun.RunAsync(["ip", .. command.Split(' ')]);
             Assert.True(run.ExitCode == 0, $"ip {command}: {run.Error}");
         }
     }

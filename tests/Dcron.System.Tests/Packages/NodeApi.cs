@@ -7,14 +7,14 @@ namespace Dcron.SystemTests.Packages;
 /// <summary>An API client for a node on loopback. An error response throws <see cref="HttpRequestException"/> with the response body.</summary>
 internal sealed record NodeApi(int Port)
 {
-    private static readonly HttpClient Plain = new(new SocketsHttpHandler { UseProxy = false });
+    private static readonly HttpClient PlainHttpClient = new(new SocketsHttpHandler { UseProxy = false });
 
-    public string Url => $"{(Http == Plain ? "http" : "https")}://127.0.0.1:{Port}";
+    public string Url => $"{(Http == PlainHttpClient ? "http" : "https")}://127.0.0.1:{Port}";
 
-    private HttpClient Http { get; init; } = Plain;
+    private HttpClient Http { get; init; } = PlainHttpClient;
 
     /// <summary>Returns an HTTPS client for the same node that trusts only the CAs in the given PEM file.</summary>
-    public NodeApi Secured(string authorities, string token)
+    public NodeApi WithTls(string authorities, string token)
     {
         var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
         policy.CustomTrustStore.ImportFromPemFile(authorities);
@@ -22,7 +22,7 @@ internal sealed record NodeApi(int Port)
         return this with { Http = new HttpClient(handler) { DefaultRequestHeaders = { Authorization = new("Bearer", token) } } };
     }
 
-    public Task ReadyAsync() => Until.SeenAsync($"{Url} to be ready", () => SendAsync(HttpMethod.Get, "/health/ready"), _ => true);
+    public Task UntilReadyAsync() => Until.SeenAsync($"{Url} to be ready", () => SendAsync(HttpMethod.Get, "/health/ready"), _ => true);
 
     public async Task<JsonNode> GetAsync(string path) => JsonNode.Parse(await SendAsync(HttpMethod.Get, path))!;
 

@@ -4,20 +4,20 @@ namespace Dcron.SystemTests.Packages;
 /// <param name="inMemory">Uses /dev/shm if possible, because heavy disk writes stall the etcd of other tests.</param>
 internal sealed class Scratch(bool inMemory = false) : IDisposable
 {
-    private const string Memory = "/dev/shm";
+    private const string SharedMemoryPath = "/dev/shm";
 
-    public string Folder { get; } = inMemory && HasMemory
-        ? Directory.CreateDirectory($"{Memory}/dcron-packages-{Guid.NewGuid():N}").FullName
+    public string Folder { get; } = inMemory && CanUseSharedMemory
+        ? Directory.CreateDirectory($"{SharedMemoryPath}/dcron-packages-{Guid.NewGuid():N}").FullName
         : Directory.CreateTempSubdirectory("dcron-packages-").FullName;
 
-    private static bool HasMemory
+    private static bool CanUseSharedMemory
     {
         get
         {
             if (!OperatingSystem.IsLinux()) return false;
-            var mount = File.ReadLines("/proc/mounts").LastOrDefault(line => line.Split(' ')[1] == Memory);
+            var mount = File.ReadLines("/proc/mounts").LastOrDefault(line => line.Split(' ')[1] == SharedMemoryPath);
             if (mount is null || mount.Contains("noexec", StringComparison.Ordinal)) return false;
-            return new DriveInfo(Memory).AvailableFreeSpace > 8L << 30;
+            return new DriveInfo(SharedMemoryPath).AvailableFreeSpace > 8L << 30;
         }
     }
 

@@ -12,14 +12,14 @@ public sealed class TestDepsSpec : IDisposable
     public void Dispose() => scratch.Dispose();
 
     [Fact]
-    public async Task Installs_nothing_for_a_project_that_needs_nothing() => Assert.Empty(await CallsAsync("Core", installExitCode: 0));
+    public async Task Installs_nothing_for_a_project_that_needs_nothing() => Assert.Empty(await RecordCallsAsync("Core", installExitCode: 0));
 
     [Theory]
     [InlineData(0)]
     [InlineData(100)]
     public async Task Installs_only_what_the_project_needs_and_removes_its_settings_afterwards(int installExitCode)
     {
-        var calls = await CallsAsync("Etcd", installExitCode);
+        var calls = await RecordCallsAsync("Etcd", installExitCode);
 
         var install = Assert.Single(calls, call => call.Contains("apt-get install", StringComparison.Ordinal));
         Assert.EndsWith("--no-install-recommends etcd-server etcd-client", install, StringComparison.Ordinal);
@@ -28,7 +28,7 @@ public sealed class TestDepsSpec : IDisposable
             calls.SkipWhile(call => call != install).Skip(1));
     }
 
-    private async Task<string[]> CallsAsync(string project, int installExitCode)
+    private async Task<string[]> RecordCallsAsync(string project, int installExitCode)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
         var (bin, calls) = (Directory.CreateDirectory(scratch.PathOf("bin")).FullName, scratch.PathOf("calls"));

@@ -5,20 +5,20 @@ namespace Dcron.SystemTests.SignIn;
 [Collection(ClosedCluster.Name)]
 public sealed class ClientCertificateSpec(ClosedCluster cluster)
 {
-    private const string Eve = "CN=eve, OU=web";
+    private const string EveSubject = "CN=eve, OU=web";
 
     [Fact]
     public async Task A_certificate_authenticates_API_and_UI_requests_but_not_cross_origin_ones()
     {
-        using var person = cluster.Visitor(cluster.People.Issue(Eve));
+        using var person = cluster.CreateVisitor(cluster.UserAuthority.Issue(EveSubject));
 
-        Assert.Equal("certificate eve operator team=web", await person.WhoAsync());
-        (await person.GetAsync("/me")).Is(200, "a client certificate");
+        Assert.Equal("certificate eve operator team=web", await person.WhoAmIAsync());
+        (await person.GetAsync("/me")).AssertStatus(200, "a client certificate");
         person.Origin = null;
-        (await person.PostAsync("/api/jobs/web-shop/resume")).Is(200);
+        (await person.PostAsync("/api/jobs/web-shop/resume")).AssertStatus(200);
         // CORS allows localhost pages to call the Dkron API.
         person.Origin = "http://localhost:3000";
-        (await person.PostAsync("/v1/jobs/web-shop/toggle")).Is(401);
+        (await person.PostAsync("/v1/jobs/web-shop/toggle")).AssertStatus(401);
     }
 
     [Fact]
@@ -26,19 +26,19 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
     {
         (X509Certificate2, string)[] wrong =
         [
-            (new PeopleAuthority().Issue(Eve), "issued by an untrusted CA"),
-            (cluster.People.Issue(Eve, days: -1), "expired at"),
-            (cluster.People.Issue(Eve, serial: 0x7a), "is revoked"),
-            (cluster.People.Issue(Eve, serves: true), "reserved for nodes"),
-            (cluster.People.Issue("CN=\"eve, OU=web\""), "has no role in this cluster"),
+            (new CompanyCertificateAuthority().Issue(EveSubject), "issued by an untrusted CA"),
+            (cluster.UserAuthority.Issue(EveSubject, days: -1), "expired at"),
+            (cluster.UserAuthority.Issue(EveSubject, serial: 0x7a), "is revoked"),
+            (cluster.UserAuthority.Issue(EveSubject, allowServerAuth: true), "reserved for nodes"),
+            (cluster.UserAuthority.Issue("CN=\"eve, OU=web\""), "has no role in this cluster"),
         ];
         foreach (var (certificate, why) in wrong)
         {
-            using var person = cluster.Visitor(certificate);
-            (await person.GetAsync("/api/whoami")).Is(401, why);
-            (await person.GetAsync((await person.GetAsync("/")).Location)).Is(200, why);
+            using var person = cluster.CreateVisitor(certificate);
+            (await person.GetAsync("/api/whoami")).AssertStatus(401, why);
+            (await person.GetAsync((await person.GetAsync("/")).Location)).AssertStatus(200, why);
             await person.SignInAsync(cluster.AdminToken);
-            Assert.Equal("token admin administrator", await person.WhoAsync());
+            Assert.Equal("token admin administrator", await person.WhoAmIAsync());
         }
     }
 }

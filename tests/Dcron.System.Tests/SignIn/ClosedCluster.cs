@@ -17,7 +17,7 @@ using Microsoft.Playwright;
 namespace Dcron.SystemTests.SignIn;
 
 [CollectionDefinition(ClosedCluster.Name)]
-public sealed class ClosedCollection : ICollectionFixture<ClosedCluster>;
+public sealed class AuthenticatedClusterCollection : ICollectionFixture<ClosedCluster>;
 
 /// <summary>Two in-process nodes, set up by <c>init</c> and <c>join</c>, with all sign-in methods enabled. The second is API-only and configured for a reverse proxy. The teams web and db each have one failed job and one deleted job.</summary>
 public sealed class ClosedCluster : IAsyncLifetime
@@ -32,20 +32,20 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     public OpenIddictServer Provider { get; } = new(FreePorts.Next(1)[0]);
 
-    public PeopleAuthority People { get; } = new();
+    public CompanyCertificateAuthority UserAuthority { get; } = new();
 
-    public string First => $"https://{Config(0).Http}";
+    public string FirstUrl => $"https://{Config(0).Http}";
 
-    public string Second => $"https://{Config(1).Http}";
+    public string SecondUrl => $"https://{Config(1).Http}";
 
     public string AdminToken { get; private set; } = "";
 
     public Visitor Admin { get; private set; } = null!;
 
     /// <summary>Each team's URL-encoded execution ID.</summary>
-    public Dictionary<string, string> Runs { get; } = [];
+    public Dictionary<string, string> ExecutionIds { get; } = [];
 
-    private string Ways => $$"""
+    private string SignInConfig => $$"""
         {{TestNode.ToleratesPauses}}
         dcron.executor.allow.users = ["*"]
         dcron.auth.oidc {
@@ -62,63 +62,63 @@ public sealed class ClosedCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await Provider.StartAsync();
-        await File.WriteAllTextAsync($"{Folder}/people.pem", People.Chain);
-        await File.WriteAllTextAsync($"{Folder}/ways.conf", Ways);
-        var init = Call("first");
+        await File.WriteAllTextAsync($"{Folder}/people.pem", UserAuthority.Chain);
+        await File.WriteAllTextAsync($"{Folder}/ways.conf", SignInConfig);
+        var init = CreateSetupCall("first");
         await InitVerb.RunAsync(init, null, CancellationToken.None);
         AdminToken = init.Out.ToString()!.Split().First(word => word.StartsWith(Token.Prefix, StringComparison.Ordinal));
         await StartAsync("first");
-        Admin = Visitor(bearer: AdminToken);
+        Admin = CreateVisitor(bearer: AdminToken);
         Admin.Origin = null;
-        var invited = await CliRun.OfAsync(
-            ["node", "invite", "--roles", "api"], "", First, at => CliRun.With(("DCRON_TOKEN", AdminToken))(at) with { Clock = TimeProvider.System });
+        var invited = await CliRun.RunAsync(
+            ["node", "invite", "--roles", "api"], "", FirstUrl, at => CliRun.WithVariables(("DCRON_TOKEN", AdminToken))(at) with { Clock = TimeProvider.System });
         await JoinAsync("second", invited.Out);
         await StartAsync("second", "dcron.http.public-url=https://proxy.example/cron");
         await PutJobsAsync("web", "web-shop");
         await PutJobsAsync("db", "db-payroll");
     }
 
-    public Visitor Visitor(X509Certificate2? certificate = null, string? bearer = null) => new(First, authority, certificate) { Bearer = bearer };
+    public Visitor CreateVisitor(X509Certificate2? certificate = null, string? bearer = null) => new(FirstUrl, authority, certificate) { Bearer = bearer };
 
-    public async Task<string> TokenAsync(string name, string role, string? team = null) =>
+    public async Task<string> CreateTokenAsync(string name, string role, string? team = null) =>
         (await SendAsync(HttpMethod.Post, "/api/tokens", new { name, role, labels = team is null ? new object() : new { team } }))["token"];
 
     /// <param name="line">The output of <c>dcron node invite</c>.</param>
-    public Task JoinAsync(string name, string line) => JoinVerb.RunAsync(Call(name), line.Split()[2], line.Split()[3], false, CancellationToken.None);
+    public Task JoinAsync(string name, string line) => JoinVerb.RunAsync(CreateSetupCall(name), line.Split()[2], line.Split()[3], false, CancellationToken.None);
 
     /// <summary>Makes the user's sessions expire shortly on the first node, whose clock cannot be advanced.</summary>
-    public void Expire(string name)
+    public void ExpireSessions(string name)
     {
         var (copy, soon) = (nodes[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
-        var all = new TokenEntry([.. copy.Book.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)], []);
-        copy.Take(new TokensUpdate(copy.Report().Version, all, copy.SharedKey));
+        var all = new TokenEntry([.. copy.Tokens.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)], []);
+        copy.TryApply(new TokensUpdate(copy.CreateReport().Version, all, copy.SharedKey));
     }
 
     public Task UntilAuditedAsync(string query) =>
-        Until.TrueAsync($"the audit has {query}", async () => (await Admin.GetAsync("/api/audit?" + query)).Is(200)["items"] != "[]");
+        Until.TrueAsync($"the audit has {query}", async () => (await Admin.GetAsync("/api/audit?" + query)).AssertStatus(200)["items"] != "[]");
 
     /// <summary>Opens a blank page in a browser that trusts the first node's key.</summary>
     public async Task<UiPage> OpenAsync()
     {
         var key = SHA256.HashData(Config(0).Trust!.Certificate.PublicKey.ExportSubjectPublicKeyInfo());
         browser ??= await UiBrowser.StartAsync($"--ignore-certificate-errors-spki-list={Convert.ToBase64String(key)}");
-        return await browser.OpenAsync(First + "/", () => "");
+        return await browser.OpenAsync(FirstUrl + "/", () => "");
     }
 
     public async Task<UiPage> OpenAsync(string address, string token)
     {
         var page = await OpenAsync();
         await SignInAsync(page, token);
-        await page.GoAsync(address);
+        await page.LoadAsync(address);
         return page;
     }
 
     /// <summary>Gives the browser the cookie of a new session.</summary>
     public async Task SignInAsync(UiPage page, string token)
     {
-        using var visitor = Visitor();
-        (await visitor.SignInAsync(token)).Is(302);
-        await page.Page.Context.AddCookiesAsync(visitor.Cookies.GetAllCookies().Select(one => new Cookie { Name = one.Name, Value = one.Value, Url = First }));
+        using var visitor = CreateVisitor();
+        (await visitor.SignInAsync(token)).AssertStatus(302);
+        await page.Page.Context.AddCookiesAsync(visitor.Cookies.GetAllCookies().Select(one => new Cookie { Name = one.Name, Value = one.Value, Url = FirstUrl }));
     }
 
     public async ValueTask DisposeAsync()
@@ -132,7 +132,7 @@ public sealed class ClosedCluster : IAsyncLifetime
 
     private NodeConfig Config(int node) => nodes[node].Services.GetRequiredService<NodeConfig>();
 
-    private SetupCall Call(string name)
+    private SetupCall CreateSetupCall(string name)
     {
         var ports = FreePorts.Next(2);
         string[] settings =
@@ -143,10 +143,10 @@ public sealed class ClosedCluster : IAsyncLifetime
     private async Task StartAsync(string name, params string[] settings)
     {
         var config = NodeConfig.Load([$"{Folder}/{name}/node.conf", $"{Folder}/ways.conf"], settings, new Hashtable());
-        authority = Pem.Certificates(config.Trust!.Present.Cluster.Authority)[0];
+        authority = Pem.ReadCertificates(config.Trust!.Current.Cluster.Authority)[0];
         nodes.Add(new InProcessNode(config));
         await nodes[^1].UntilReadyAsync();
-        using var admin = Visitor(bearer: AdminToken);
+        using var admin = CreateVisitor(bearer: AdminToken);
         await Until.TrueAsync($"{name} answers", async () => (await admin.GetAsync($"https://{config.Http}/api/jobs")).Status == 200);
     }
 
@@ -156,11 +156,11 @@ public sealed class ClosedCluster : IAsyncLifetime
         foreach (var each in new[] { name, $"{team}-old" })
             await SendAsync(HttpMethod.Put, $"/api/jobs/{each}", new { schedule = "30 3 * * *", labels = new { team }, work });
         await Admin.SendAsync(HttpMethod.Delete, $"/api/jobs/{team}-old");
-        Runs[team] = (await SendAsync(HttpMethod.Post, $"/api/jobs/{name}/run", new { })).Location.Split('/')[^1];
-        await Until.TrueAsync($"{name} has failed", async () => (await Admin.GetAsync($"/api/executions/{Runs[team]}"))["outcome"] == "Failed");
+        ExecutionIds[team] = (await SendAsync(HttpMethod.Post, $"/api/jobs/{name}/run", new { })).Location.Split('/')[^1];
+        await Until.TrueAsync($"{name} has failed", async () => (await Admin.GetAsync($"/api/executions/{ExecutionIds[team]}"))["outcome"] == "Failed");
     }
 
-    private async Task<Visitor.Answer> SendAsync(HttpMethod method, string path, object body)
+    private async Task<Visitor.Response> SendAsync(HttpMethod method, string path, object body)
     {
         var answer = await Admin.SendAsync(method, path, JsonContent.Create(body));
         Assert.True(answer.Status < 300, $"{method} {path}: {answer.Text}");

@@ -16,8 +16,8 @@ namespace Dcron.SystemTests.SignIn;
 /// <summary>Key rotation, and the documented peculiarities of Entra ID, AD FS, Keycloak and Dex, against a scripted provider.</summary>
 public sealed class OidcProvidersSpec : IAsyncLifetime
 {
-    private const string Client = "dcron", Audience = "dcron-api", Complete = """{"preferred_username": "ada", "groups": ["admins"]}""";
-    private const string Overage = """{"_claim_names": {"groups": "src1"}, "_claim_sources": {"src1": {"endpoint": "https://graph.example"}}}""";
+    private const string Client = "dcron", Audience = "dcron-api", CompleteClaims = """{"preferred_username": "ada", "groups": ["admins"]}""";
+    private const string GroupOverageClaims = """{"_claim_names": {"groups": "src1"}, "_claim_sources": {"src1": {"endpoint": "https://graph.example"}}}""";
 
     private readonly ScriptedProvider provider = new();
     private readonly FakeTimeProvider clock = new(TimeProvider.System.GetUtcNow());
@@ -31,7 +31,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
             new Uri(provider.Issuer), new OidcSettings("SSO", Client, "secret", [], "preferred_username", "groups", roles),
             new JwtSettings(Audience, TimeSpan.FromHours(2), "groups", roles), null);
         var tokens = new TokenCopy(clock);
-        tokens.Take(new TokensUpdate(1, new TokenEntry([], []), [.. new byte[32]]));
+        tokens.TryApply(new TokensUpdate(1, new TokenEntry([], []), [.. new byte[32]]));
         services = new ServiceCollection().AddLogging().AddSingleton<TimeProvider>(clock).AddSingleton(ApiSettings.Loopback)
             .AddSingleton<IDataProtectionProvider>(new EphemeralDataProtectionProvider()).AddSingleton(new Sessions(null!, tokens, null!))
             .AddDcronSignIn(settings, "test").AddSingleton<JwtAuthenticator>().BuildServiceProvider();
@@ -46,36 +46,36 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     [Fact]
     public async Task The_first_sign_in_with_a_new_key_succeeds()
     {
-        Assert.Equal("ada", await SignInAsync(Complete));
+        Assert.Equal("ada", await SignInAsync(CompleteClaims));
         provider.RotateKey();
 
-        Assert.Equal("ada", await SignInAsync(Complete));
+        Assert.Equal("ada", await SignInAsync(CompleteClaims));
     }
 
     [Fact]
     public async Task The_first_calls_with_a_new_key_succeed_and_the_withdrawn_key_is_refused()
     {
-        var old = provider.Sign(Complete, Audience);
-        Assert.Equal("u1", await CallAsync(old));
+        var old = provider.Sign(CompleteClaims, Audience);
+        Assert.Equal("u1", await AuthenticateAsync(old));
         provider.RotateKey();
-        var fresh = provider.Sign(Complete, Audience);
+        var fresh = provider.Sign(CompleteClaims, Audience);
 
-        Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => CallAsync(fresh)))), name => Assert.Equal("u1", name));
+        Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => AuthenticateAsync(fresh)))), name => Assert.Equal("u1", name));
 
-        Assert.Contains("not signed by this cluster", await CallAsync(old), StringComparison.Ordinal);
+        Assert.Contains("not signed by this cluster", await AuthenticateAsync(old), StringComparison.Ordinal);
         Assert.Equal(2, provider.KeyRequests);
     }
 
     [Fact]
     public async Task Tokens_with_an_unknown_key_refresh_the_keys_at_a_limited_rate()
     {
-        var old = provider.Sign(Complete, Audience);
+        var old = provider.Sign(CompleteClaims, Audience);
         provider.RotateKey();
 
-        for (var call = 0; call < 5; call++) await CallAsync(old);
+        for (var call = 0; call < 5; call++) await AuthenticateAsync(old);
         Assert.Equal(2, provider.KeyRequests);
         clock.Advance(OidcDiscovery.MinRefreshGap);
-        await CallAsync(old);
+        await AuthenticateAsync(old);
 
         Assert.Equal(3, provider.KeyRequests);
     }
@@ -83,44 +83,44 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     [Fact]
     public async Task Cached_keys_serve_while_the_provider_hangs_or_fails()
     {
-        var (token, answer) = (provider.Sign(Complete, Audience), new TaskCompletionSource<bool>());
-        await CallAsync(token);
+        var (token, answer) = (provider.Sign(CompleteClaims, Audience), new TaskCompletionSource<bool>());
+        await AuthenticateAsync(token);
         provider.KeysAvailable = answer.Task;
         clock.Advance(OidcDiscovery.MaxAge);
 
-        Assert.Equal("u1", await CallAsync(token));
+        Assert.Equal("u1", await AuthenticateAsync(token));
         await Until.TrueAsync("the refresh hangs", () => provider.KeyRequests == 2);
         var refresh = services.GetRequiredService<OidcProvider>().Discovery.RefreshAsync();
-        Assert.Equal("u1", await CallAsync(token));
+        Assert.Equal("u1", await AuthenticateAsync(token));
         Assert.False(refresh.IsCompleted);
         answer.SetResult(false);
         await refresh;
 
-        Assert.Equal("u1", await CallAsync(token));
+        Assert.Equal("u1", await AuthenticateAsync(token));
     }
 
     [Fact]
     public async Task A_withdrawn_key_expires_from_the_cache()
     {
-        var old = provider.Sign(Complete, Audience);
-        await CallAsync(old);
+        var old = provider.Sign(CompleteClaims, Audience);
+        await AuthenticateAsync(old);
         provider.RotateKey();
 
         clock.Advance(OidcDiscovery.MaxAge);
 
-        await Until.TrueAsync("it is refused", async () => (await CallAsync(old)).Contains("not signed", StringComparison.Ordinal));
+        await Until.TrueAsync("it is refused", async () => (await AuthenticateAsync(old)).Contains("not signed", StringComparison.Ordinal));
     }
 
     [Fact]
     public async Task A_token_of_another_issuer_is_refused_with_both_names()
     {
-        var refusal = await CallAsync(provider.Sign("""{"iss": "https://sts.example/tenant/"}""", Audience));
+        var refusal = await AuthenticateAsync(provider.Sign("""{"iss": "https://sts.example/tenant/"}""", Audience));
 
         Assert.Contains($"the issuer 'https://sts.example/tenant/', but this cluster expects '{provider.Issuer}'", refusal, StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData(Complete, null, "ada", 0)]
+    [InlineData(CompleteClaims, null, "ada", 0)]
     [InlineData("""{"groups": ["admins"]}""", null, "u1", 1)]
     [InlineData("""{"groups": ["admins"]}""", """{"sub": "u1", "preferred_username": "ada"}""", "ada", 1)]
     [InlineData("""{"preferred_username": "ada"}""", """{"sub": "u1", "groups": ["admins"]}""", "ada", 1)]
@@ -136,11 +136,11 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
 
     [Fact]
     public async Task An_ID_token_with_all_claims_still_needs_the_nonce_of_its_sign_in() =>
-        Assert.StartsWith("Sign-in with SSO failed", await SignInAsync(Complete.Replace("{", """{"nonce": "other", """)), StringComparison.Ordinal);
+        Assert.StartsWith("Sign-in with SSO failed", await SignInAsync(CompleteClaims.Replace("{", """{"nonce": "other", """)), StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("{}", Complete, "the claim 'groups' is only in the access token; have the provider add it to the ID token")]
-    [InlineData(Overage, "{}", "the provider sent a link in place of the claim 'groups'")]
+    [InlineData("{}", CompleteClaims, "the claim 'groups' is only in the access token; have the provider add it to the ID token")]
+    [InlineData(GroupOverageClaims, "{}", "the provider sent a link in place of the claim 'groups'")]
     [InlineData("{}", "{}", "the claim 'groups' is missing or empty")]
     [InlineData("{}", null, "the claim 'groups' is missing or empty")]
     public async Task A_missing_role_claim_is_explained_in_the_rejection(string idToken, string? accessToken, string why)
@@ -152,10 +152,10 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
 
     [Fact]
     public async Task Reports_group_overage_in_a_machine_token() =>
-        Assert.Contains("sent a link in place of the claim 'groups'", await CallAsync(provider.Sign(Overage, Audience)), StringComparison.Ordinal);
+        Assert.Contains("sent a link in place of the claim 'groups'", await AuthenticateAsync(provider.Sign(GroupOverageClaims, Audience)), StringComparison.Ordinal);
 
     /// <returns>The caller's name, or the rejection message.</returns>
-    private async Task<string> CallAsync(string jwt)
+    private async Task<string> AuthenticateAsync(string jwt)
     {
         var http = Request("/api/whoami");
         http.Request.Headers.Authorization = "Bearer " + jwt;

@@ -77,7 +77,7 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
         });
         On<HandleTokenRequestContext>(asked =>
         {
-            if (asked.Request.IsClientCredentialsGrantType()) asked.SignIn(Somebody(asked.Request.ClientId!).SetResources(Audience));
+            if (asked.Request.IsClientCredentialsGrantType()) asked.SignIn(CreatePrincipal(asked.Request.ClientId!).SetResources(Audience));
         });
         On<HandleUserInfoRequestContext>(asked =>
         {
@@ -96,10 +96,10 @@ public sealed class OpenIddictServer(int port) : IAsyncDisposable
         if (person is null)
             return Results.Content(string.Join(' ', Groups.Keys.Select(one => $"<a href='{http.Request.QueryString}&person={one}'>{one}</a>")), "text/html");
         if (!Groups.TryGetValue(person, out var groups)) return Results.Forbid(authenticationSchemes: [AuthenticationScheme]);
-        var known = Somebody("id-" + person).SetClaim(Claims.PreferredUsername, person).SetClaims("groups", [.. groups]);
+        var known = CreatePrincipal("id-" + person).SetClaim(Claims.PreferredUsername, person).SetClaims("groups", [.. groups]);
         known.SetScopes(http.GetOpenIddictServerRequest()!.GetScopes()).SetDestinations(_ => [Destinations.IdentityToken]);
         return Results.SignIn(known, authenticationScheme: AuthenticationScheme);
     }
 
-    private static ClaimsPrincipal Somebody(string subject) => new(new ClaimsIdentity([new Claim(Claims.Subject, subject)], "test"));
+    private static ClaimsPrincipal CreatePrincipal(string subject) => new(new ClaimsIdentity([new Claim(Claims.Subject, subject)], "test"));
 }

@@ -34,15 +34,15 @@ public sealed class Visitor : IDisposable
 
     public string? Bearer { get; set; }
 
-    public Task<Answer> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
+    public Task<Response> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
 
-    public Task<Answer> PostAsync(string path) => SendAsync(HttpMethod.Post, path);
+    public Task<Response> PostAsync(string path) => SendAsync(HttpMethod.Post, path);
 
-    public Task<Answer> SignInAsync(string token, string query = "") =>
+    public Task<Response> SignInAsync(string token, string query = "") =>
         SendAsync(HttpMethod.Post, "/sign-in" + query, new FormUrlEncodedContent([new("token", token)]));
 
     /// <summary>The caller's kind, name, role and labels, or the error's status and detail.</summary>
-    public async Task<string> WhoAsync(string node = "")
+    public async Task<string> WhoAmIAsync(string node = "")
     {
         var answer = await GetAsync(node + "/api/whoami");
         if (answer.Status != 200) return $"{answer.Status} {answer["detail"]}";
@@ -50,7 +50,7 @@ public sealed class Visitor : IDisposable
         return $"{answer["kind"]} {answer["name"]} {answer["role"]}{string.Concat(labels)}";
     }
 
-    public async Task<Answer> SendAsync(HttpMethod method, string path, HttpContent? body = null)
+    public async Task<Response> SendAsync(HttpMethod method, string path, HttpContent? body = null)
     {
         using var request = new HttpRequestMessage(method, path) { Content = body };
         // The node closes the connection when it rejects a large body, so a client that is still sending would miss the response.
@@ -59,7 +59,7 @@ public sealed class Visitor : IDisposable
         if (Bearer is not null) request.Headers.Add("Authorization", "Bearer " + Bearer);
         using var answer = await http.SendAsync(request);
         var text = WebUtility.HtmlDecode(await answer.Content.ReadAsStringAsync());
-        return new Answer((int)answer.StatusCode, answer.Headers.Location?.OriginalString ?? "", answer.Headers.ToString(), text);
+        return new Response((int)answer.StatusCode, answer.Headers.Location?.OriginalString ?? "", answer.Headers.ToString(), text);
     }
 
     public void Dispose() => http.Dispose();
@@ -72,15 +72,15 @@ public sealed class Visitor : IDisposable
         return new NetworkStream(socket, ownsSocket: true);
     }
 
-    public sealed record Answer(int Status, string Location, string Headers, string Text)
+    public sealed record Response(int Status, string Location, string Headers, string Text)
     {
         public JsonElement Json => JsonElement.Parse(Text);
 
         public string this[string member] => Json.GetProperty(member).ToString();
 
-        public Answer Is(int status, string saying = "")
+        public Response AssertStatus(int status, string expectedText = "")
         {
-            Assert.True(Status == status && Text.Contains(saying, StringComparison.Ordinal), $"Not {status} '{saying}', but {Status} {Location}\n{Text}");
+            Assert.True(Status == status && Text.Contains(expectedText, StringComparison.Ordinal), $"Not {status} '{expectedText}', but {Status} {Location}\n{Text}");
             return this;
         }
     }

@@ -14,14 +14,14 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     public async Task Terminates_only_node_transactions_that_block_another_node()
     {
         var database = await postgres.CreateDatabaseAsync();
-        var config = ConfigOf(database);
+        var config = LoadStorageOptions(database);
         var (ofPlugin, ofHistory) = (config.Hocon.GetString($"{Journal}.connection-string"), config.History!.ConnectionString);
         await using NpgsqlConnection person = new(database), dead = new(ofPlugin), slow = new(ofPlugin), next = new(ofHistory), patient = new(ofHistory);
         await RunAsync(person, "CREATE TABLE entries (number int PRIMARY KEY)");
         foreach (var (number, session) in new[] { person, dead, slow }.Index()) await RunAsync(session, $"BEGIN; INSERT INTO entries VALUES ({number})");
         var behindPerson = RunAsync(patient, "INSERT INTO entries VALUES (0)");
 
-        await using (new AbandonedTransactions(config, Logger.None, silentFor: TimeSpan.Zero)) await RunAsync(next, "INSERT INTO entries VALUES (1)");
+        await using (new AbandonedTransactions(config, Logger.None, idleTimeout: TimeSpan.Zero)) await RunAsync(next, "INSERT INTO entries VALUES (1)");
 
         await Assert.ThrowsAnyAsync<NpgsqlException>(() => RunAsync(dead, "COMMIT"));
         await RunAsync(slow, "COMMIT");
@@ -37,7 +37,7 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
         await using var person = new NpgsqlConnection(database);
         await RunAsync(person, "CREATE TABLE journal (number int)");
 
-        var told = (await PostgreSqlStart.WithTablesLeftAloneAsync(ConfigOf(database), CancellationToken.None)).Hocon;
+        var told = (await PostgreSqlStart.SkipExistingTableCreationAsync(LoadStorageOptions(database), CancellationToken.None)).Hocon;
 
         Assert.False(told.GetBoolean($"{Journal}.auto-initialize"));
         Assert.True(told.GetBoolean("akka.persistence.snapshot-store.sql.auto-initialize"));
@@ -46,17 +46,17 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     [Fact]
     public void Naming_sessions_preserves_the_password_and_an_explicit_application_name()
     {
-        var config = ConfigOf("Host=h;Password=ä+<\\&;ApplicationName=dcrond-a");
+        var config = LoadStorageOptions("Host=h;Password=ä+<\\&;ApplicationName=dcrond-a");
 
         var told = new NpgsqlConnectionStringBuilder(config.Hocon.GetString($"{Journal}.connection-string"));
 
         Assert.Equal(("ä+<\\&", "dcrond-a"), (told.Password, told.ApplicationName));
     }
 
-    private static StorageOptions ConfigOf(string database)
+    private static StorageOptions LoadStorageOptions(string database)
     {
-        using var loading = new Loading();
-        return PostgreSqlStart.WithNamedSessions(loading.Config("postgresql.conf").Set($"dcron.postgresql.connection-string={database}").Load().Storage);
+        using var loading = new TestConfigLoader();
+        return PostgreSqlStart.WithNamedSessions(loading.WithConfig("postgresql.conf").Set($"dcron.postgresql.connection-string={database}").Load().Storage);
     }
 
     private static async Task RunAsync(NpgsqlConnection session, string sql)

@@ -9,16 +9,16 @@ namespace Dcron.SystemTests.Storage;
 
 public sealed class PostgreSqlAuditStoreSpec(SharedPostgres postgres) : AuditStoreSpec
 {
-    protected override async Task<Func<IAuditStore>> MakeAsync()
+    protected override async Task<Func<IAuditStore>> CreateStoreAsync()
     {
         var database = await postgres.CreateDatabaseAsync();
         return () => SqlAuditStore.OnPostgreSql(database);
     }
 }
 
-public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.Shared shared) : AuditStoreSpec, IClassFixture<EtcdExecutionStoreSpec.Shared>
+public sealed class EtcdAuditStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared) : AuditStoreSpec, IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
 {
-    protected override Task<Func<IAuditStore>> MakeAsync()
+    protected override Task<Func<IAuditStore>> CreateStoreAsync()
     {
         var config = ConfigurationFactory.ParseString($"{shared.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{Guid.NewGuid():n}/\"");
         return Task.FromResult<Func<IAuditStore>>(() => new EtcdAuditStore(EtcdStore.Read(config), TimeProvider.System));

@@ -12,17 +12,17 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage;
 
-public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared) : ExecutionStoreSpec, IClassFixture<EtcdExecutionStoreSpec.Shared>
+public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.EtcdFixture shared) : ExecutionStoreSpec, IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>
 {
     private static readonly CancellationToken Cancel = CancellationToken.None;
-    private static int prefixes;
+    private static int prefixCount;
 
-    protected override Task<IExecutionStore> OpenAsync() => Task.FromResult<IExecutionStore>(Store());
+    protected override Task<IExecutionStore> OpenAsync() => Task.FromResult<IExecutionStore>(CreateStore());
 
     [Fact]
     public async Task Round_trips_output_larger_than_the_etcd_request_limit()
     {
-        await using var store = Store();
+        await using var store = CreateStore();
         var output = string.Concat(Enumerable.Range(0, 150_000).Select(i => $"{i} größer ✓\n"));
         Assert.True(output.Length > 1_500_000);
         var written = Attempt(Noon, output: output);
@@ -42,7 +42,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task Evicts_the_oldest_executions_to_stay_within_the_size_limit()
     {
-        await using var store = Store(maxBytes: 20_000);
+        await using var store = CreateStore(maxBytes: 20_000);
         for (var i = 0; i < 100; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), output: new string('x', 500))], [], Cancel);
 
         var kept = (await store.ListAsync(Backup, null, 200, Cancel)).Items;
@@ -55,7 +55,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task Measures_a_history_of_several_pages_whose_due_times_span_a_century()
     {
-        await using var store = Store(maxBytes: 200_000);
+        await using var store = CreateStore(maxBytes: 200_000);
         var dueTimes = Enumerable.Range(-4_500, 10_500).Select(i => Noon.AddDays(4 * i)).ToList();
         await store.WriteAsync([.. dueTimes.Select(due => Attempt(due))], [], Cancel);
 
@@ -67,7 +67,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task A_chatty_job_loses_its_old_output_and_no_other_job_loses_anything()
     {
-        await using var store = Store(maxBytes: 400_000);
+        await using var store = CreateStore(maxBytes: 400_000);
         var monthly = Attempt(Noon.AddDays(-20), JobId.Of("monthly"), output: new string('m', 5_000));
         await store.WriteAsync([monthly], [], Cancel);
         Assert.Null(store.LastEviction);
@@ -88,7 +88,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task Stays_within_the_size_limit_when_records_are_large_without_output()
     {
-        await using var store = Store(maxBytes: 100_000);
+        await using var store = CreateStore(maxBytes: 100_000);
         for (var i = 0; i < 30; i++) await store.WriteAsync([Attempt(Noon.AddMinutes(i), reason: new string('r', 10_000))], [], Cancel);
 
         Assert.InRange((await store.ListAsync(Backup, null, 100, Cancel)).Items.Length, 5, 10);
@@ -118,7 +118,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task Refuses_a_history_of_a_newer_release()
     {
-        var settings = Settings();
+        var settings = CreateSettings();
         using var connection = new EtcdConnection(settings, TimeProvider.System);
         var put = new Etcdserverpb.PutRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix + "h/version"), Value = ByteString.CopyFromUtf8("999") };
         await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), Cancel);
@@ -130,19 +130,19 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     [Fact]
     public async Task Reports_an_unreachable_etcd()
     {
-        await using var store = new EtcdExecutionStore(Settings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"), 1_000_000, TimeProvider.System);
+        await using var store = new EtcdExecutionStore(CreateSettings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"), 1_000_000, TimeProvider.System);
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));
         Assert.Contains("Cannot access the history in etcd: ", error.Message, StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:1", error.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.endpoints", error.Message, StringComparison.Ordinal);
     }
 
-    private EtcdExecutionStore Store(long maxBytes = 100_000_000) => new(Settings(), maxBytes, TimeProvider.System);
+    private EtcdExecutionStore CreateStore(long maxBytes = 100_000_000) => new(CreateSettings(), maxBytes, TimeProvider.System);
 
-    private EtcdSettings Settings(string? endpoint = null, string more = "") => EtcdStore.Read(ConfigurationFactory.ParseString(
-        $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixes)}}/", {{more}} }"""));
+    private EtcdSettings CreateSettings(string? endpoint = null, string more = "") => EtcdStore.Read(ConfigurationFactory.ParseString(
+        $$"""akka.persistence.etcd { endpoints = ["{{endpoint ?? shared.Server.Endpoint}}"], key-prefix = "history-{{Interlocked.Increment(ref prefixCount)}}/", {{more}} }"""));
 
-    public sealed class Shared : IAsyncLifetime
+    public sealed class EtcdFixture : IAsyncLifetime
     {
         internal EtcdServers Server { get; private set; } = null!;
 

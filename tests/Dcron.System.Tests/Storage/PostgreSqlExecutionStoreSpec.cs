@@ -21,8 +21,8 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     [Fact]
     public async Task Reports_a_wrong_password_without_revealing_it()
     {
-        var server = await postgres.ServerAsync();
-        var error = await FailureAsync(server.ConnectionString(password: "hunter2"));
+        var server = await postgres.GetServerAsync();
+        var error = await AssertInitializeFailsAsync(server.ConnectionString(password: "hunter2"));
         Assert.Contains($"PostgreSQL at 127.0.0.1:{server.Port}, database postgres rejected user 'dcron'", error.Message, StringComparison.Ordinal);
         Assert.Contains("dcron.postgresql.connection-string", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
@@ -31,14 +31,14 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     [Fact]
     public async Task Reports_a_missing_database()
     {
-        var error = await FailureAsync((await postgres.ServerAsync()).ConnectionString("nowhere"));
+        var error = await AssertInitializeFailsAsync((await postgres.GetServerAsync()).ConnectionString("nowhere"));
         Assert.Contains("database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public async Task Reports_an_unreachable_server()
     {
-        var error = await FailureAsync("Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron");
+        var error = await AssertInitializeFailsAsync("Host=127.0.0.1;Port=1;Username=dcron;Password=hunter2;Database=dcron");
         Assert.Contains("PostgreSQL at 127.0.0.1:1, database dcron cannot be reached", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
     }
@@ -56,7 +56,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
         Assert.DoesNotContain("hunter", error.ToString(), StringComparison.Ordinal);
     }
 
-    private static async Task<StoreUnavailableException> FailureAsync(string connectionString)
+    private static async Task<StoreUnavailableException> AssertInitializeFailsAsync(string connectionString)
     {
         await using var store = SqlExecutionStore.OnPostgreSql(connectionString);
         return await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(CancellationToken.None));

@@ -14,7 +14,7 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
 {
     public static readonly TheoryData<string> Kinds = ["sqlite", "postgresql"];
 
-    private const string Removed = "[output removed: the history reached dcron.history.sql.max-size]\n";
+    private const string RemovedNotice = "[output removed: the history reached dcron.history.sql.max-size]\n";
 
     private static readonly AttemptRecord Monthly = Attempt(Noon.AddDays(-20), JobId.Of("monthly"), output: new string('m', 5_000));
 
@@ -31,18 +31,18 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     {
         await using var store = await OpenAsync(kind, 400_000);
         await store.WriteAsync([Monthly], [], Cancel);
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
         Assert.Null(store.LastEviction);
 
         // Each character takes two bytes, to prove that the limit counts bytes.
-        var noisy = Runs(300, new string('é', 40_000)).ConvertAll(run => run with { OutputCut = 7 });
+        var noisy = CreateRuns(300, new string('é', 40_000)).ConvertAll(run => run with { OutputCut = 7 });
         await store.WriteAsync(noisy, [], Cancel);
         Assert.Equal(noisy[0], await FindAsync(store, noisy[0]));
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
 
         Assert.Equal(Monthly, await FindAsync(store, Monthly));
         foreach (var run in noisy[^3..]) Assert.Equal(run, await FindAsync(store, run));
-        foreach (var run in noisy[..^3]) Assert.Equal(run with { Output = Removed, OutputCut = 80_007 }, await FindAsync(store, run));
+        foreach (var run in noisy[..^3]) Assert.Equal(run with { Output = RemovedNotice, OutputCut = 80_007 }, await FindAsync(store, run));
         Assert.Contains("dcron.history.sql.max-size, and older output or runs of backup were", store.LastEviction?.Warning, StringComparison.Ordinal);
     }
 
@@ -51,14 +51,14 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     public async Task Without_output_evicts_the_oldest_runs_and_skips_and_records_the_gap(string kind)
     {
         await using var store = await OpenAsync(kind, 1_000_000);
-        var (runs, skipper) = (Runs(25_000, ""), JobId.Of("skipper"));
+        var (runs, skipper) = (CreateRuns(25_000, ""), JobId.Of("skipper"));
         var lastRun = Attempt(Noon.AddSeconds(11_990), skipper, suffix: "m1");
         var skips = Enumerable.Range(0, 12_000).Select(s => Skip(Noon.AddSeconds(s - 1), Noon.AddSeconds(s), job: skipper));
         await store.WriteAsync([Monthly, lastRun, .. runs], [.. skips], Cancel);
 
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
 
-        Assert.InRange(await SizeAsync(), 850_000, 950_000);
+        Assert.InRange(await MeasureSizeAsync(), 850_000, 950_000);
         var kept = await store.ReadRangeAsync(Backup, Noon.AddDays(-1), Noon.AddDays(1), Cancel);
         Assert.Equal(runs[^kept.Executions.Length..].Select(run => run.Id.Execution), kept.Executions.Select(execution => execution.Id));
         Assert.Equal(kept.Executions[0].Id.Due.AddSeconds(-1), kept.TrimmedThrough);
@@ -74,17 +74,17 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     {
         await using (var unlimited = await OpenAsync(kind, 0))
         {
-            await unlimited.WriteAsync(Runs(100, new string('x', 50_000)), [], Cancel);
-            await unlimited.TidyAsync(Cancel);
-            Assert.InRange(await SizeAsync(), 5_000_000, 5_100_000);
+            await unlimited.WriteAsync(CreateRuns(100, new string('x', 50_000)), [], Cancel);
+            await unlimited.RunMaintenanceAsync(Cancel);
+            Assert.InRange(await MeasureSizeAsync(), 5_000_000, 5_100_000);
         }
 
         await using var limited = await OpenAsync(kind, 1_000_000);
-        await limited.TidyAsync(Cancel);
-        Assert.InRange(await SizeAsync(), 850_000, 950_000);
+        await limited.RunMaintenanceAsync(Cancel);
+        Assert.InRange(await MeasureSizeAsync(), 850_000, 950_000);
 
         await using var again = await OpenAsync(kind, 1_000_000);
-        await again.TidyAsync(Cancel);
+        await again.RunMaintenanceAsync(Cancel);
         Assert.Null(again.LastEviction);
     }
 
@@ -94,12 +94,12 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     {
         await using var store = await OpenAsync(kind, 0);
         var broadcast = Enumerable.Range(0, 10_500).Select(node => Attempt(Noon.AddSeconds(5), node: $"node-{node}"));
-        await store.WriteAsync([Monthly, .. Runs(10, "é"), .. broadcast], [Skip(Noon.AddHours(-1), Noon)], Cancel);
+        await store.WriteAsync([Monthly, .. CreateRuns(10, "é"), .. broadcast], [Skip(Noon.AddHours(-1), Noon)], Cancel);
 
-        await using var database = Database();
-        var jobs = await SqlHistorySizes.MeasureAsync(database, HistoryLimit.InSql(1), Cancel);
+        await using var database = OpenDatabase();
+        var jobs = await SqlHistorySizes.MeasureAsync(database, HistoryLimit.ForSql(1), Cancel);
 
-        Assert.Equal(await SizeAsync(), jobs.Sum(job => job.Bytes));
+        Assert.Equal(await MeasureSizeAsync(), jobs.Sum(job => job.Bytes));
     }
 
     [Fact]
@@ -113,12 +113,12 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         foreach (var round in runs.Chunk(200))
         {
             await Task.WhenAll(first.WriteAsync(round[..100], [], Cancel), second.WriteAsync(round[100..], [], Cancel));
-            await Task.WhenAll(first.TidyAsync(Cancel), second.TidyAsync(Cancel));
-            Assert.InRange(await SizeAsync(), 1_700_000, 2_000_000);
+            await Task.WhenAll(first.RunMaintenanceAsync(Cancel), second.RunMaintenanceAsync(Cancel));
+            Assert.InRange(await MeasureSizeAsync(), 1_700_000, 2_000_000);
         }
 
         Assert.Equal(Monthly, await FindAsync(second, Monthly));
-        foreach (var run in runs[..1_000]) Assert.Equal(run with { Output = Removed, OutputCut = 20_000 }, await FindAsync(second, run));
+        foreach (var run in runs[..1_000]) Assert.Equal(run with { Output = RemovedNotice, OutputCut = 20_000 }, await FindAsync(second, run));
     }
 
     [Theory]
@@ -126,19 +126,19 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     public async Task Evicts_rows_to_make_room_for_packs(string kind)
     {
         await using var history = new PackedHistory(await OpenAsync(kind, 200_000), TimeProvider.System);
-        await history.WriteAsync(Runs(150, new string('x', 1_000)), [], Cancel);
-        await history.TidyAsync(Cancel);
+        await history.WriteAsync(CreateRuns(150, new string('x', 1_000)), [], Cancel);
+        await history.RunMaintenanceAsync(Cancel);
         Assert.Null(history.LastEviction);
 
         history.Rule = new PackingRule(0, () => Task.FromResult(true), TimeProvider.System);
         var frequent = Enumerable.Range(0, 20_000).Select(s => Attempt(Noon.AddSeconds(s), JobId.Of("frequent"), output: "")).ToList();
         await history.WriteAsync(frequent, [], Cancel);
-        await history.TidyAsync(Cancel);
+        await history.RunMaintenanceAsync(Cancel);
 
-        await using var database = Database();
+        await using var database = OpenDatabase();
         var packed = (await database.QueryAsync("SELECT sum(octet_length(data)) FROM dcron_packs", r => r.GetInt64(0), Cancel))[0];
         Assert.InRange(packed, 20_000, 100_000);
-        Assert.InRange(packed + await SizeAsync(), 150_000, 200_000);
+        Assert.InRange(packed + await MeasureSizeAsync(), 150_000, 200_000);
         Assert.Equal("older output or runs of backup", history.LastEviction?.What);
         Assert.NotNull(await FindAsync(history, frequent[0]));
     }
@@ -148,17 +148,17 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     public async Task A_failed_eviction_reports_the_cause_and_is_retried(string kind)
     {
         await using var store = await OpenAsync(kind, 100_000);
-        await store.WriteAsync(Runs(1_000, ""), [], Cancel);
-        await using var database = Database();
+        await store.WriteAsync(CreateRuns(1_000, ""), [], Cancel);
+        await using var database = OpenDatabase();
         await database.QueryAsync("ALTER TABLE dcron_trimmed RENAME TO moved", _ => 0, Cancel);
 
-        var failure = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.TidyAsync(Cancel));
+        var failure = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.RunMaintenanceAsync(Cancel));
         Assert.Contains("dcron_trimmed", failure.Message, StringComparison.Ordinal);
         Assert.Null(store.LastEviction);
 
         await database.QueryAsync("ALTER TABLE moved RENAME TO dcron_trimmed", _ => 0, Cancel);
-        await store.TidyAsync(Cancel);
-        Assert.InRange(await SizeAsync(), 85_000, 95_000);
+        await store.RunMaintenanceAsync(Cancel);
+        Assert.InRange(await MeasureSizeAsync(), 85_000, 95_000);
     }
 
     [Theory]
@@ -167,14 +167,14 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     public async Task The_SQLite_file_shrinks_to_about_the_limit(int outputBytes)
     {
         await using var store = await OpenAsync("sqlite", 8 << 20);
-        await store.WriteAsync(Runs(30_000_000 / outputBytes, new string('x', outputBytes)), [], Cancel);
+        await store.WriteAsync(CreateRuns(30_000_000 / outputBytes, new string('x', outputBytes)), [], Cancel);
 
-        await store.TidyAsync(Cancel);
+        await store.RunMaintenanceAsync(Cancel);
 
         Assert.InRange(new FileInfo(Path.Combine(folder, SqliteHistory.FileName)).Length, 6 << 20, 11 << 20);
     }
 
-    private static List<AttemptRecord> Runs(int count, string output) =>
+    private static List<AttemptRecord> CreateRuns(int count, string output) =>
         [.. Enumerable.Range(0, count).Select(second => Attempt(Noon.AddSeconds(second), output: output))];
 
     private static async Task<AttemptRecord?> FindAsync(IExecutionStore store, AttemptRecord written) =>
@@ -188,16 +188,16 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
         return store;
     }
 
-    private HistoryDatabase Database() => connection is null ? new SqliteHistory(folder) : new PostgreSqlHistory(connection);
+    private HistoryDatabase OpenDatabase() => connection is null ? new SqliteHistory(folder) : new PostgreSqlHistory(connection);
 
     // Sums the row sizes as writes count them, which also cross-checks the measuring query.
-    private async Task<long> SizeAsync()
+    private async Task<long> MeasureSizeAsync()
     {
-        await using var database = Database();
+        await using var database = OpenDatabase();
         return await database.ReadAsync(
             db => Task.FromResult(
-                LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.Of)
-                + LinqToDB.DataExtensions.GetTable<SkipRow>(db).AsEnumerable().Sum(SqlHistorySizes.Of)),
+                LinqToDB.DataExtensions.GetTable<AttemptRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)
+                + LinqToDB.DataExtensions.GetTable<SkipRow>(db).AsEnumerable().Sum(SqlHistorySizes.Estimate)),
             Cancel);
     }
 }

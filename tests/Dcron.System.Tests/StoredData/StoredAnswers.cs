@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.StoredData;
 internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byPath)
 {
     // Fields that change over time, which the comparison ignores at any depth.
-    private static readonly HashSet<string> Moving = ["state", "next", "nextExcluded", "open", "last", "recent", "waiting", "warnings"];
+    private static readonly HashSet<string> VolatileFields = ["state", "next", "nextExcluded", "open", "last", "recent", "waiting", "warnings"];
 
     private IReadOnlyDictionary<string, JsonElement> ByPath { get; } = byPath;
 
@@ -14,9 +14,9 @@ internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byP
 
     public IEnumerable<JsonElement> All => ByPath.Values;
 
-    public StoredAnswers Only(Func<string, bool> path) => new(ByPath.Where(answer => path(answer.Key)).ToDictionary());
+    public StoredAnswers FilterByPath(Func<string, bool> path) => new(ByPath.Where(answer => path(answer.Key)).ToDictionary());
 
-    public static async Task<StoredAnswers> AskAsync(TestNode node, IEnumerable<string> paths)
+    public static async Task<StoredAnswers> FetchAsync(TestNode node, IEnumerable<string> paths)
     {
         var answers = new Dictionary<string, JsonElement>();
         foreach (var path in paths) answers[path] = await node.GetAsync(path);
@@ -36,7 +36,7 @@ internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byP
     }
 
     /// <summary>Lists the values that are missing or different in the later responses.</summary>
-    public IReadOnlyList<string> ChangedIn(StoredAnswers later)
+    public IReadOnlyList<string> FindChanges(StoredAnswers later)
     {
         var changes = new List<string>();
         foreach (var (path, answer) in ByPath) Compare(path + ":", answer, later.ByPath[path], changes);
@@ -47,7 +47,7 @@ internal sealed class StoredAnswers(IReadOnlyDictionary<string, JsonElement> byP
     {
         if (was.ValueKind == JsonValueKind.Object && now.ValueKind == JsonValueKind.Object)
         {
-            foreach (var member in was.EnumerateObject().Where(m => !Moving.Contains(m.Name)))
+            foreach (var member in was.EnumerateObject().Where(m => !VolatileFields.Contains(m.Name)))
                 if (now.TryGetProperty(member.Name, out var found)) Compare($"{place} {member.Name}", member.Value, found, changes);
                 else changes.Add($"{place} has no {member.Name} any more, which was {member.Value.GetRawText()}");
         }

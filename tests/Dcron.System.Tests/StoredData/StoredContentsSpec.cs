@@ -33,10 +33,10 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     [InlineData(StoreFormat.V3, "etcd")]
     public async Task Each_archive_contains_every_kind_of_stored_data(StoreFormat format, string kind)
     {
-        await using var store = await KeptStore.StartAsync(kind, postgres);
+        await using var store = await ArchivedStore.StartAsync(kind, postgres);
         await store.UnpackAsync(StoredDataMaker.PathOf($"{format:D}", kind + ".zip"));
-        var config = NodeConfig.Load(["single.conf", .. store.Configs], [$"dcron.data-dir={store.Data}", .. store.Settings], new Hashtable());
-        var answers = JsonElement.Parse(await File.ReadAllTextAsync(store.Answers, Cancel));
+        var config = NodeConfig.Load(["single.conf", .. store.Configs], [$"dcron.data-dir={store.DataDir}", .. store.Settings], new Hashtable());
+        var answers = JsonElement.Parse(await File.ReadAllTextAsync(store.ResponsesFile, Cancel));
 
         foreach (var path in (string[])["/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails"])
             Assert.NotEqual(0, answers.GetProperty(path).GetProperty("items").GetArrayLength());
@@ -54,8 +54,8 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
             }
         }
 
-        await using var history = HistoryStore.Of(config.Storage);
-        var packed = JobId.Of(StoredFeatures.Packed);
+        await using var history = HistoryStore.Create(config.Storage);
+        var packed = JobId.Of(StoredFeatures.PackedJob);
         var (all, inRows) = (await history.ListAsync(packed, null, 100, Cancel), await history.Rows.ListAsync(packed, null, 100, Cancel));
         Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
@@ -64,16 +64,16 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
 
     private static async Task AssertJournalAsync(TargetJournal journal)
     {
-        Assert.Contains(await ReplayedAsync(journal, "access"), entry => entry.Manifest == "ate");
-        Assert.Contains(await DecodedAsync<AlertEntry>(journal, "alerts"), entry => !entry.Alerts.IsEmpty);
+        Assert.Contains(await ReplayAsync(journal, "access"), entry => entry.Manifest == "ate");
+        Assert.Contains(await ReadDecodedAsync<AlertEntry>(journal, "alerts"), entry => !entry.Alerts.IsEmpty);
 
-        var changes = await DecodedAsync<RegistryChange>(journal, "links");
+        var changes = await ReadDecodedAsync<RegistryChange>(journal, "links");
         Assert.Equal([StoredJobs.OtherNode], changes.SelectMany(change => change.Added).Select(node => node.Name));
         Assert.Empty(changes.SelectMany(change => change.Gone));
 
         foreach (var partition in Partitions)
         {
-            var entries = await ReplayedAsync(journal, partition);
+            var entries = await ReplayAsync(journal, partition);
             Assert.Contains(entries, entry => entry.Manifest == "ps");
             Assert.Contains(entries, entry => entry is { Manifest: "pe", Bytes: [0, ..] });
         }
@@ -98,62 +98,62 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
 
     private static async Task AssertFormat3JournalAsync(TargetJournal journal)
     {
-        var alerts = await DecodedAsync<AlertEntry>(journal, "alerts");
+        var alerts = await ReadDecodedAsync<AlertEntry>(journal, "alerts");
         Assert.Equal(2, alerts.SelectMany(entry => entry.Silences).DistinctBy(silence => silence.Id).Count());
         Assert.Contains(alerts.SelectMany(entry => entry.Watches).SelectMany(watch => watch.Open), alert => alert.Acknowledged is not null);
-        var changes = (await DecodedAsync<ChangeEntry>(journal, "changes")).SelectMany(entry => entry.Updates);
+        var changes = (await ReadDecodedAsync<ChangeEntry>(journal, "changes")).SelectMany(entry => entry.Updates);
         Assert.Contains(changes, change => change.Header.By == StoredFormat3.Editor && !change.Steps.IsEmpty);
 
-        var snapshots = await DecodedAsync<PartitionSnapshot>(journal, Partitions);
+        var snapshots = await ReadDecodedAsync<PartitionSnapshot>(journal, Partitions);
         var jobs = snapshots.SelectMany(snapshot => snapshot.Jobs).ToList();
         Assert.Empty(StoredFormat3.Names.Except(jobs.Select(job => job.Name.Value)));
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: true } && job.Pause is not null);
         Assert.Contains(jobs, job => job.Definition.Crontab is { IsLocal: false });
         Assert.Contains(snapshots.SelectMany(snapshot => snapshot.Adopting), process => process.Node == StoredJobs.Node);
-        var events = (await DecodedAsync<PartitionEvents>(journal, Partitions)).SelectMany(entry => entry.Events);
-        Assert.Equal(StoredFormat3.Marked, Assert.Single(events.OfType<JobEvent.MarkedSucceeded>()).Job.Value);
+        var events = (await ReadDecodedAsync<PartitionEvents>(journal, Partitions)).SelectMany(entry => entry.Events);
+        Assert.Equal(StoredFormat3.MarkedJob, Assert.Single(events.OfType<JobEvent.MarkedSucceeded>()).Job.Value);
     }
 
     // The stored key decrypts the credentials, both in the journal and in the node's cache.
-    private static async Task AssertChannelsAsync(TargetJournal journal, KeptStore store)
+    private static async Task AssertChannelsAsync(TargetJournal journal, ArchivedStore store)
     {
-        var key = new ChannelKey((await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Path.Combine(store.Data, KeptStore.KeyFolder))))).Trim());
-        var cache = (ChannelEntry)Decode(new Stored("che", await File.ReadAllBytesAsync(Path.Combine(store.Data, "channels.cache"))));
-        foreach (var entries in (List<ChannelEntry>[])[await DecodedAsync<ChannelEntry>(journal, "channels"), [cache]])
+        var key = new ChannelKey((await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(Path.Combine(store.DataDir, ArchivedStore.KeyFolder))))).Trim());
+        var cache = (ChannelEntry)Decode(new RawPayload("che", await File.ReadAllBytesAsync(Path.Combine(store.DataDir, "channels.cache"))));
+        foreach (var entries in (List<ChannelEntry>[])[await ReadDecodedAsync<ChannelEntry>(journal, "channels"), [cache]])
         {
             var credentials = entries.SelectMany(entry => entry.Saved).ToDictionary(channel => channel.Name, channel => ChannelKey.Open(channel, [key]));
             Assert.Equal((StoredFormat3.ChannelSecret, StoredFormat3.SmtpPassword), (credentials["hook"]?["secret"], credentials["mail"]?["smtp.password"]));
         }
     }
 
-    private static void AssertNodeFiles(KeptStore store)
+    private static void AssertNodeFiles(ArchivedStore store)
     {
-        var folder = Path.Combine(store.Data, StoredCrontabs.Folder);
+        var folder = Path.Combine(store.DataDir, StoredCrontabs.Folder);
         Assert.Contains("not now", File.ReadAllText(Path.Combine(folder, "state")), StringComparison.Ordinal);
         Assert.NotEmpty(JsonElement.Parse(File.ReadAllText(Path.Combine(folder, "files.json"))).GetProperty("files").EnumerateObject());
-        Assert.Contains(StoredCrontabs.OutboxOf(store), entry => entry.Contains("offline result", StringComparison.Ordinal));
+        Assert.Contains(StoredCrontabs.ReadOutbox(store), entry => entry.Contains("offline result", StringComparison.Ordinal));
 
         // Each of the two executors has a command in its start ledger, and the socket of the shim that ran it.
         Assert.Contains("\nP\thangs-", File.ReadAllText(Path.Combine(folder, "local.starts")), StringComparison.Ordinal);
-        Assert.Contains("\nP\tlost.", File.ReadAllText(Path.Combine(store.Data, "golden.starts")), StringComparison.Ordinal);
+        Assert.Contains("\nP\tlost.", File.ReadAllText(Path.Combine(store.DataDir, "golden.starts")), StringComparison.Ordinal);
         var shims = store.ShimSockets.Select(socket => Path.GetFileName(Path.GetDirectoryName(socket)));
         Assert.Equal(["golden.shims", "local.shims"], shims.Distinct().Order(StringComparer.Ordinal));
     }
 
-    private static object Decode(Stored entry) => new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
+    private static object Decode(RawPayload entry) => new DcronSerializer(null!).FromBinary(entry.Bytes, entry.Manifest);
 
-    private static async Task<List<T>> DecodedAsync<T>(TargetJournal journal, params string[] streams)
+    private static async Task<List<T>> ReadDecodedAsync<T>(TargetJournal journal, params string[] streams)
     {
         var entries = new List<T>();
-        foreach (var stream in streams) entries.AddRange((await ReplayedAsync(journal, stream)).Select(Decode).OfType<T>());
+        foreach (var stream in streams) entries.AddRange((await ReplayAsync(journal, stream)).Select(Decode).OfType<T>());
         return entries;
     }
 
     // Reads the latest snapshot and the events after it, as recovery does.
-    private static async Task<List<Stored>> ReplayedAsync(TargetJournal journal, string stream)
+    private static async Task<List<RawPayload>> ReplayAsync(TargetJournal journal, string stream)
     {
         var snapshot = await journal.LoadAsync(stream, long.MaxValue, Cancel);
         var (events, _) = await journal.ReadAsync(stream, (snapshot?.Metadata.SequenceNr ?? 0) + 1, long.MaxValue, Cancel);
-        return [.. events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<Stored>()];
+        return [.. events.Select(e => e.Payload).Prepend(snapshot?.Snapshot).OfType<RawPayload>()];
     }
 }

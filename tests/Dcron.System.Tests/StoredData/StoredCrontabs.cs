@@ -48,67 +48,67 @@ internal static class StoredCrontabs
     }
 
     /// <summary>The names of the jobs that come from crontab lines.</summary>
-    public static IReadOnlyList<string> NamesIn(IEnumerable<JsonElement> jobs) =>
+    public static IReadOnlyList<string> GetJobNames(IEnumerable<JsonElement> jobs) =>
         [.. jobs.Where(job => job.TryGetProperty("crontab", out _)).Select(job => job.GetProperty("name").GetString()!)];
 
     /// <summary>Edits the unnamed line, pauses one line and runs another. Returns the names of the jobs.</summary>
     public static async Task<IReadOnlyList<string>> DefineAsync(TestNode node)
     {
-        var names = await Until.SeenAsync("all lines have jobs", async () => NamesIn(await ItemsAsync(node, "/api/jobs?limit=1000")), seen => seen.Count == 7);
+        var names = await Until.SeenAsync("all lines have jobs", async () => GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")), seen => seen.Count == 7);
         Deploy();
         await UntilAsync(node, "the edited line has kept its job", async () =>
-            (await node.GetAsync($"/api/jobs/{Find(names, "echo")}")).GetProperty("work").GetProperty("command").GetString() == "echo edited");
-        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Find(names, "held")}/pause", """{"reason":"not now","by":"ada"}""");
-        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Find(names, "shared")}/run", "{}");
-        foreach (var line in (string[])["shared", "boot"]) await UntilEndedAsync(node, Find(names, line), "Succeeded");
+            (await node.GetAsync($"/api/jobs/{FindJobName(names, "echo")}")).GetProperty("work").GetProperty("command").GetString() == "echo edited");
+        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{FindJobName(names, "held")}/pause", """{"reason":"not now","by":"ada"}""");
+        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{FindJobName(names, "shared")}/run", "{}");
+        foreach (var line in (string[])["shared", "boot"]) await UntilEndedAsync(node, FindJobName(names, line), "Succeeded");
         return names;
     }
 
     /// <summary>Restarts the killed node with its cluster port taken, and kills it again when one result is in its outbox and one line is running.</summary>
-    public static async Task RunOfflineAsync(TestNode node, KeptStore store, ShiftedClock clock)
+    public static async Task RunOfflineAsync(TestNode node, ArchivedStore store, ShiftedClock clock)
     {
         using var occupant = new TcpListener(IPAddress.Loopback, node.Port);
         occupant.Start();
-        clock.Put(Written.AddMinutes(30) - TimeProvider.System.GetUtcNow());
+        clock.SetOffset(WrittenAt.AddMinutes(30) - TimeProvider.System.GetUtcNow());
         node.Restart();
         await UntilAsync(node, "one line has ended, and one runs", async () =>
-            await File.ReadAllTextAsync(Path.Combine(store.Data, Folder, "local.starts")) is var ledger
+            await File.ReadAllTextAsync(Path.Combine(store.DataDir, Folder, "local.starts")) is var ledger
             && ledger.Contains("\nE\toffline-", StringComparison.Ordinal) && ledger.Contains("\nP\thangs-", StringComparison.Ordinal)
-            && OutboxOf(store).Any(entry => entry.Contains("offline result", StringComparison.Ordinal)));
+            && ReadOutbox(store).Any(entry => entry.Contains("offline result", StringComparison.Ordinal)));
         await node.KillAsync();
     }
 
-    public static IEnumerable<string> OutboxOf(KeptStore store) => Directory.GetFiles(Path.Combine(store.Data, Folder, "outbox")).Select(File.ReadAllText);
+    public static IEnumerable<string> ReadOutbox(ArchivedStore store) => Directory.GetFiles(Path.Combine(store.DataDir, Folder, "outbox")).Select(File.ReadAllText);
 
     /// <summary>Each assertion fails if the node ignores one of its files.</summary>
-    public static async Task AssertKeptAsync(TestNode node, KeptStore store, IReadOnlyList<string> names)
+    public static async Task AssertKeptAsync(TestNode node, ArchivedStore store, IReadOnlyList<string> names)
     {
         // The outbox has the result that no scheduler had recorded.
-        var offline = await UntilEndedAsync(node, Find(names, "offline"), "Succeeded");
+        var offline = await UntilEndedAsync(node, FindJobName(names, "offline"), "Succeeded");
         await UntilAsync(node, "the output is recorded", async () =>
             $"{(await node.GetAsync($"/api/executions/{offline}")).GetProperty("attempts")[0].GetProperty("output")}" == "offline result\n");
 
         // The state file has the running execution, the time of the last round, and the pause that applies before the scheduler is up.
-        await UntilEndedAsync(node, Find(names, "hangs"), "Lost");
-        await UntilEndedAsync(node, Find(names, "running"), "Succeeded");
-        await StoredFormat3.UntilSkippedAsync(node, Find(names, "running"), "its node was not running");
-        Assert.Empty(await ItemsAsync(node, $"/api/executions?job={Find(names, "held")}"));
+        await UntilEndedAsync(node, FindJobName(names, "hangs"), "Lost");
+        await UntilEndedAsync(node, FindJobName(names, "running"), "Succeeded");
+        await StoredFormat3.UntilSkippedAsync(node, FindJobName(names, "running"), "its node was not running");
+        Assert.Empty(await GetItemsAsync(node, $"/api/executions?job={FindJobName(names, "held")}"));
 
         // The file files.json has the boot in which @reboot lines ran, and the identity of the edited line.
-        Assert.Single(await ItemsAsync(node, $"/api/executions?job={Find(names, "boot")}"));
-        Assert.Equal(names.Order(StringComparer.Ordinal), NamesIn(await ItemsAsync(node, "/api/jobs?limit=1000")).Order(StringComparer.Ordinal));
+        Assert.Single(await GetItemsAsync(node, $"/api/executions?job={FindJobName(names, "boot")}"));
+        Assert.Equal(names.Order(StringComparer.Ordinal), GetJobNames(await GetItemsAsync(node, "/api/jobs?limit=1000")).Order(StringComparer.Ordinal));
 
         // The node recognizes the sockets of both executors' shims, finds the shims dead, and removes them.
         Assert.DoesNotContain(store.ShimSockets, File.Exists);
         Assert.DoesNotMatch("Cannot (read|attach)|is corrupt|was unreadable", node.Log);
     }
 
-    private static string Find(IEnumerable<string> names, string line) => names.Single(name => name.StartsWith(line + "-", StringComparison.Ordinal));
+    private static string FindJobName(IEnumerable<string> names, string line) => names.Single(name => name.StartsWith(line + "-", StringComparison.Ordinal));
 
     private static async Task<string> UntilEndedAsync(TestNode node, string job, string outcome)
     {
         var path = $"/api/executions?job={job}&outcome={outcome}";
-        await UntilAsync(node, $"{job} has the outcome {outcome}", async () => (await ItemsAsync(node, path)).Count > 0);
-        return (await ItemsAsync(node, path))[0].GetProperty("id").GetString()!;
+        await UntilAsync(node, $"{job} has the outcome {outcome}", async () => (await GetItemsAsync(node, path)).Count > 0);
+        return (await GetItemsAsync(node, path))[0].GetProperty("id").GetString()!;
     }
 }

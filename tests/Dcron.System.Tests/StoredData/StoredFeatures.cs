@@ -10,19 +10,19 @@ internal static class StoredFeatures
     public const int Partitions = 2;
 
     /// <summary>The pauses in <see cref="DefineAsync"/> make each partition reach this many events exactly once.</summary>
-    public const int SnapshotAfter = 1700;
+    public const int SnapshotAfterEvents = 1700;
 
     /// <summary>The job whose runs are stored in packs.</summary>
-    public const string Packed = "packed";
+    public const string PackedJob = "packed";
 
     // Pausing this many jobs writes a journal entry in each partition that is large enough to be compressed.
-    private const int Idle = 500;
+    private const int IdleJobCount = 500;
 
-    private const string PauseIdle = """{"label":"kind=idle","reason":"not needed","by":"ada"}""";
+    private const string PauseIdleRequest = """{"label":"kind=idle","reason":"not needed","by":"ada"}""";
 
     private static readonly Dictionary<string, string> Jobs = new()
     {
-        [Packed] = """{"schedule":"* * * * * *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
+        [PackedJob] = """{"schedule":"* * * * * *","history":{"maxAge":"none"},"misfire":{"policy":"skip"},"work":{"kind":"noop"}}""",
         ["asks"] =
             """
             {"schedule":"@manually","history":{"maxAge":"none"},"inputs":[{"name":"day","kind":"date"},{"name":"region","choices":["eu","us"],"default":"eu"}],
@@ -38,11 +38,11 @@ internal static class StoredFeatures
         ["expired"] = """{"name":"expired","role":"viewer","for":"1d"}""",
     };
 
-    public static IEnumerable<string> Names => Jobs.Keys.Concat(Enumerable.Range(0, Idle).Select(i => $"idle-{i}"));
+    public static IEnumerable<string> Names => Jobs.Keys.Concat(Enumerable.Range(0, IdleJobCount).Select(i => $"idle-{i}"));
 
     public static IEnumerable<string> Paths =>
     [
-        .. Jobs.Keys.Append("idle-0").Append($"idle-{Idle - 1}").Select(name => "/api/jobs/" + name),
+        .. Jobs.Keys.Append("idle-0").Append($"idle-{IdleJobCount - 1}").Select(name => "/api/jobs/" + name),
         "/api/jobs:deleted", "/api/jobs/revised/audit", "/api/alerts?job=fails",
     ];
 
@@ -53,7 +53,7 @@ internal static class StoredFeatures
         $"dcron.alerts.webhook.url={alerts.Address}", "dcron.alerts.group-wait=1s", "dcron.alerts.per-hour=3600",
     ];
 
-    public static async Task DefineAsync(TestNode node, KeptStore store)
+    public static async Task DefineAsync(TestNode node, ArchivedStore store)
     {
         foreach (var (name, document) in Jobs) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
         await SendAsync(node, HttpMethod.Post, "/api/jobs/asks/run", """{"inputs":{"day":"2025-01-31"}}""");
@@ -69,28 +69,28 @@ internal static class StoredFeatures
         await SendAsync(node, HttpMethod.Post, "/api/jobs:apply", $"[{string.Join(',', idle)}]");
         for (var round = 0; round < 3; round++)
         {
-            await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
-            var pause = (await ItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
+            await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdleRequest);
+            var pause = (await GetItemsAsync(node, "/api/pauses")).Single(p => p.GetProperty("reason").GetString() == "not needed");
             await SendAsync(node, HttpMethod.Delete, $"/api/pauses/{pause.GetProperty("id")}", "");
         }
 
-        await UntilAsync(node, "runs are packed", async () => (await ItemsAsync(node, $"/api/executions?job={Packed}&state=ended")).Count >= 5);
-        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{Packed}/pause", """{"reason":"enough"}""");
+        await UntilAsync(node, "runs are packed", async () => (await GetItemsAsync(node, $"/api/executions?job={PackedJob}&state=ended")).Count >= 5);
+        await SendAsync(node, HttpMethod.Post, $"/api/jobs/{PackedJob}/pause", """{"reason":"enough"}""");
     }
 
     /// <summary>Runs last, so that no snapshot covers the compressed entries.</summary>
-    public static async Task SettleAsync(TestNode node)
+    public static async Task WriteFinalEntriesAsync(TestNode node)
     {
-        await UntilAsync(node, "the failure is reported", async () => await ItemsAsync(node, "/api/alerts?job=fails") is [var alert]
+        await UntilAsync(node, "the failure is reported", async () => await GetItemsAsync(node, "/api/alerts?job=fails") is [var alert]
             && alert.GetProperty("deliveries").EnumerateArray().Any(delivery => delivery.GetProperty("state").GetString() == "delivered"));
-        await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdle);
+        await SendAsync(node, HttpMethod.Post, "/api/pauses", PauseIdleRequest);
     }
 
-    public static async Task<Dictionary<string, string>> ReadTokensAsync(KeptStore store) =>
+    public static async Task<Dictionary<string, string>> ReadTokensAsync(ArchivedStore store) =>
         JsonSerializer.Deserialize<Dictionary<string, string>>(await File.ReadAllTextAsync(TokensFile(store)))!;
 
     /// <summary>Verifies the data that the recorded responses do not cover.</summary>
-    public static async Task AssertKeptAsync(TestNode node, KeptStore store)
+    public static async Task AssertPreservedAsync(TestNode node, ArchivedStore store)
     {
         var tokens = await ReadTokensAsync(store);
         Assert.Equal("""deploy editor {"team":"web"}""", await WhoIsAsync(node, tokens["deploy"]));
@@ -109,5 +109,5 @@ internal static class StoredFeatures
         return $"{who.GetProperty("name")} {who.GetProperty("role")} {who.GetProperty("labels")}";
     }
 
-    private static string TokensFile(KeptStore store) => Path.Combine(store.Folder, "tokens.json");
+    private static string TokensFile(ArchivedStore store) => Path.Combine(store.Folder, "tokens.json");
 }

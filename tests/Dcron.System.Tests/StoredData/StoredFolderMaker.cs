@@ -13,15 +13,15 @@ namespace Dcron.SystemTests.StoredData;
 [Collection(nameof(StoredDataMaker))]
 public sealed class StoredFolderMaker : IAsyncDisposable
 {
-    public const string Zip = "initialized.zip", Revoked = "bronze";
+    public const string ZipName = "initialized.zip", RevokedNode = "bronze";
 
-    private readonly string work = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
+    private readonly string workDirectory = Directory.CreateTempSubdirectory("dcron-kept-").FullName;
 
-    private string Kept => Path.Combine(work, "kept");
+    private string ArchiveDirectory => Path.Combine(workDirectory, "kept");
 
     /// <summary>Creates a client that trusts only the CA in the data directory.</summary>
     /// <param name="now">The time of the node's clock.</param>
-    public static HttpClient ClientOf(string data, int port, string token, DateTimeOffset now)
+    public static HttpClient CreateClient(string data, int port, string token, DateTimeOffset now)
     {
         var policy = new X509ChainPolicy
         {
@@ -39,21 +39,21 @@ public sealed class StoredFolderMaker : IAsyncDisposable
     {
         Directory.CreateDirectory(PathOf(Format));
         await InitializeAsync();
-        await LoseManagedEtcdAsync();
-        File.Delete(PathOf(Format, Zip));
+        await RecordManagedEtcdOutageAsync();
+        File.Delete(PathOf(Format, ZipName));
         await ZipFile.CreateFromDirectoryAsync(
-            Kept, PathOf(Format, Zip), CompressionLevel.SmallestSize, includeBaseDirectory: false, TestContext.Current.CancellationToken);
+            ArchiveDirectory, PathOf(Format, ZipName), CompressionLevel.SmallestSize, includeBaseDirectory: false, TestContext.Current.CancellationToken);
     }
 
-    public async ValueTask DisposeAsync() => await Folders.DeleteAsync(work);
+    public async ValueTask DisposeAsync() => await Folders.DeleteAsync(workDirectory);
 
-    private static string[] Own(string name, string data, int port) =>
+    private static string[] NodeArguments(string name, string data, int port) =>
         ["--name", name, "--data-dir", data, "--set", $"akka.remote.dot-netty.tcp.port={port}", "--set", $"dcron.http.port={port + 1}"];
 
     /// <returns>The token that it printed, if any.</returns>
     private static async Task<string> SetUpAsync(string home, IReadOnlyDictionary<string, string> environment, string[] arguments)
     {
-        var run = await ProgramRun.OfAsync(
+        var run = await ProgramRun.RunAsync(
             ["env", "XDG_CONFIG_HOME=", $"HOME={home}", .. environment.Select(e => $"{e.Key}={e.Value}"), "dotnet", TestNode.Program, .. arguments]);
         Assert.True(run.ExitCode == 0, run.Error);
         return run.Out.Split().FirstOrDefault(word => word.StartsWith(Core.Trust.Token.Prefix, StringComparison.Ordinal)) ?? "";
@@ -61,24 +61,24 @@ public sealed class StoredFolderMaker : IAsyncDisposable
 
     private async Task InitializeAsync()
     {
-        var (data, clock) = (Path.Combine(Kept, "data"), new ShiftedClock(Path.Combine(work, "clock")));
-        var now = clock.Put(Written - TimeProvider.System.GetUtcNow());
-        var admin = await SetUpAsync(Kept, clock.Environment, ["init", "--address", "127.0.0.1", .. Own(StoredJobs.Node, data, FirstPort)]);
+        var (data, clock) = (Path.Combine(ArchiveDirectory, "data"), new ShiftedClock(Path.Combine(workDirectory, "clock")));
+        var now = clock.SetOffset(WrittenAt - TimeProvider.System.GetUtcNow());
+        var admin = await SetUpAsync(ArchiveDirectory, clock.Environment, ["init", "--address", "127.0.0.1", .. NodeArguments(StoredJobs.Node, data, FirstPort)]);
         var conf = Path.Combine(data, "node.conf");
-        await using var node = TestNode.StartWith(StoredJobs.Node, ClientOf(data, FirstPort + 1, admin, now), ["--config", conf], clock.Environment);
+        await using var node = TestNode.StartWith(StoredJobs.Node, CreateClient(data, FirstPort + 1, admin, now), ["--config", conf], clock.Environment);
         await node.UntilReadyAsync();
-        await UntilAsync(node, "the token is accepted", async () => (await ItemsAsync(node, "/api/tokens")).Count == 1);
+        await UntilAsync(node, "the token is accepted", async () => (await GetItemsAsync(node, "/api/tokens")).Count == 1);
 
-        foreach (var name in (string[])[StoredJobs.OtherNode, Revoked])
+        foreach (var name in (string[])[StoredJobs.OtherNode, RevokedNode])
         {
             var invitation = JsonElement.Parse(await SendAsync(node, HttpMethod.Post, "/api/invitations", """{"roles":"executor"}""")).GetProperty("token");
             await SetUpAsync(
-                work, clock.Environment, ["join", $"127.0.0.1:{FirstPort + 1}", $"{invitation}", .. Own(name, Path.Combine(work, name), FirstPort + 2)]);
+                workDirectory, clock.Environment, ["join", $"127.0.0.1:{FirstPort + 1}", $"{invitation}", .. NodeArguments(name, Path.Combine(workDirectory, name), FirstPort + 2)]);
         }
 
-        await SendAsync(node, HttpMethod.Post, $"/api/nodes/{Revoked}/revoke", "");
+        await SendAsync(node, HttpMethod.Post, $"/api/nodes/{RevokedNode}/revoke", "");
         var token = await SendAsync(node, HttpMethod.Post, "/api/tokens", """{"name":"root","role":"administrator","for":"ever"}""");
-        await File.WriteAllTextAsync(Path.Combine(Kept, "token"), JsonElement.Parse(token).GetProperty("token").GetString());
+        await File.WriteAllTextAsync(Path.Combine(ArchiveDirectory, "token"), JsonElement.Parse(token).GetProperty("token").GetString());
         await UntilAsync(node, "the revocation is in the file", () =>
             Task.FromResult(TrustFolder.Read(TrustFiles.FolderIn(data)).Cluster.Nodes.Any(known => known.RevokedAt is not null)));
         Assert.Equal(0, await node.TerminateAsync());
@@ -88,39 +88,39 @@ public sealed class StoredFolderMaker : IAsyncDisposable
     }
 
     // Uses the real clock, because etcd validates certificates and its clock cannot be shifted.
-    private async Task LoseManagedEtcdAsync()
+    private async Task RecordManagedEtcdOutageAsync()
     {
         using var alerts = new WebhookReceiver();
-        var (data, none) = (Path.Combine(work, "managed"), new Dictionary<string, string>());
+        var (data, none) = (Path.Combine(workDirectory, "managed"), new Dictionary<string, string>());
         string[] settings =
         [
             $"dcron.store.etcd.client-port={FirstPort + 2}", $"dcron.store.etcd.peer-port={FirstPort + 3}",
             $"dcron.alerts.webhook.url={alerts.Address}", "dcron.alerts.outage-grace=1s",
         ];
         var admin = await SetUpAsync(
-            work, none,
-            ["init", "--address", "127.0.0.1", "--store", "etcd", .. Own(StoredJobs.Node, data, FirstPort), .. settings.SelectMany(s => new[] { "--set", s })]);
+            workDirectory, none,
+            ["init", "--address", "127.0.0.1", "--store", "etcd", .. NodeArguments(StoredJobs.Node, data, FirstPort), .. settings.SelectMany(s => new[] { "--set", s })]);
         var (store, outage) = (new StoreFolder(data), Path.Combine(data, "outage.json"));
-        await using var node = TestNode.StartAsSetUp(StoredJobs.Node, data, ClientOf(data, FirstPort + 1, admin, TimeProvider.System.GetUtcNow()));
+        await using var node = TestNode.StartFromNodeConf(StoredJobs.Node, data, CreateClient(data, FirstPort + 1, admin, TimeProvider.System.GetUtcNow()));
         await node.UntilReadyAsync();
         await UntilAsync(node, "the node votes", () => Task.FromResult(new KnownMembers(store).Last.Votes));
         await UntilAsync(node, "the store is healthy", async () => $"{await node.GetAsync("/health/ready")}".Contains("\"store\"", StringComparison.Ordinal));
 
         var etcd = $"{SidecarProcess.Find(store.Pid)!.Pid}";
-        await ProgramRun.OfAsync(["kill", "-STOP", etcd]);
+        await ProgramRun.RunAsync(["kill", "-STOP", etcd]);
         try
         {
-            await UntilAsync(node, "the outage is recorded", () => Task.FromResult(File.Exists(outage) && !alerts.Taken.IsEmpty));
+            await UntilAsync(node, "the outage is recorded", () => Task.FromResult(File.Exists(outage) && !alerts.Received.IsEmpty));
             await node.KillAsync();
         }
         finally
         {
-            await ProgramRun.OfAsync(["kill", "-KILL", etcd]);
+            await ProgramRun.RunAsync(["kill", "-KILL", etcd]);
         }
 
-        var kept = new StoreFolder(Path.Combine(Kept, "managed"));
+        var kept = new StoreFolder(Path.Combine(ArchiveDirectory, "managed"));
         Directory.CreateDirectory(kept.Root);
         File.Copy(store.Members, kept.Members);
-        File.Copy(outage, Path.Combine(Kept, "managed", "outage.json"));
+        File.Copy(outage, Path.Combine(ArchiveDirectory, "managed", "outage.json"));
     }
 }

@@ -19,7 +19,7 @@ public sealed class StoredFolderSpec : IAsyncDisposable
 
     private static CancellationToken Cancel => TestContext.Current.CancellationToken;
 
-    private string Data => Path.Combine(folder, "data");
+    private string DataDir => Path.Combine(folder, "data");
 
     public async ValueTask DisposeAsync() => await Folders.DeleteAsync(folder);
 
@@ -28,8 +28,8 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     [InlineData("3")]
     public async Task The_JSON_files_are_read_completely(string format)
     {
-        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.Zip), folder, Cancel);
-        var nodes = TrustFolder.Read(TrustFiles.FolderIn(Data)).Cluster.Nodes;
+        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
+        var nodes = TrustFolder.Read(TrustFiles.FolderIn(DataDir)).Cluster.Nodes;
         Assert.Equal(
             [("bronze", "executor", true), ("golden", "api executor scheduler", false), ("silver", "executor", false)],
             nodes.Select(node => (node.Name, string.Join(' ', node.Roles.Order(StringComparer.Ordinal)), node.RevokedAt is not null)).Order());
@@ -40,12 +40,12 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         Assert.NotNull(members.Version);
 
         var config = NodeConfig.Load(["single.conf"], [$"dcron.data-dir={managed}"], new Hashtable());
-        var outages = new OutageState(config.Application, NullLogger<OutageState>.Instance).Book;
+        var outages = new OutageState(config.Application, NullLogger<OutageState>.Instance).State;
         Assert.Contains(outages.Alerts.Values, alert => alert.Kind is AlertKind.StoreTrouble or AlertKind.NoScheduler);
         Assert.NotEmpty(outages.Deliveries);
         Assert.Contains(outages.Watches.Values, watch => !watch.Open.IsEmpty);
 
-        var contexts = await CliRun.OfAsync(["context", "list"], change: CliRun.With(("HOME", folder)));
+        var contexts = await CliRun.RunAsync(["context", "list"], change: CliRun.WithVariables(("HOME", folder)));
         Assert.Contains($"https://127.0.0.1:{FirstPort + 1}", contexts.Out, StringComparison.Ordinal);
     }
 
@@ -57,24 +57,24 @@ public sealed class StoredFolderSpec : IAsyncDisposable
     {
         // The backup was taken from that store. It lacks the key of the managed channels, which the operator has to copy.
         var source = Path.Combine(folder, "source");
-        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.Zip), folder, Cancel);
+        await ZipFile.ExtractToDirectoryAsync(PathOf(format, StoredFolderMaker.ZipName), folder, Cancel);
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, "sqlite.zip"), source, Cancel);
-        if (format != "2") Directory.Move(Path.Combine(source, "data", KeptStore.KeyFolder), Path.Combine(Data, KeptStore.KeyFolder));
+        if (format != "2") Directory.Move(Path.Combine(source, "data", ArchivedStore.KeyFolder), Path.Combine(DataDir, ArchivedStore.KeyFolder));
 
         var (clock, ports) = (new ShiftedClock(Path.Combine(folder, "clock")), FreePorts.Next(2));
-        var now = clock.Put(Written.AddYears(1) - TimeProvider.System.GetUtcNow());
+        var now = clock.SetOffset(WrittenAt.AddYears(1) - TimeProvider.System.GetUtcNow());
         string[] settings =
         [
-            $"dcron.data-dir={Data}", $"akka.remote.dot-netty.tcp.port={ports[0]}", $"dcron.http.port={ports[1]}", "dcron.trash.max-age=36500d",
+            $"dcron.data-dir={DataDir}", $"akka.remote.dot-netty.tcp.port={ports[0]}", $"dcron.http.port={ports[1]}", "dcron.trash.max-age=36500d",
             .. StoredJobs.Settings,
         ];
-        var http = StoredFolderMaker.ClientOf(Data, ports[1], await File.ReadAllTextAsync(Path.Combine(folder, "token"), Cancel), now);
+        var http = StoredFolderMaker.CreateClient(DataDir, ports[1], await File.ReadAllTextAsync(Path.Combine(folder, "token"), Cancel), now);
         await using var node = TestNode.StartWith(
-            StoredJobs.Node, http, ["--config", Path.Combine(Data, "node.conf"), .. settings.SelectMany(s => new[] { "--set", s })], clock.Environment);
+            StoredJobs.Node, http, ["--config", Path.Combine(DataDir, "node.conf"), .. settings.SelectMany(s => new[] { "--set", s })], clock.Environment);
         await node.UntilReadyAsync();
 
-        var revoked = (await ItemsAsync(node, "/api/certificates")).Where(item => item.GetProperty("revokedAt").ValueKind != JsonValueKind.Null);
-        Assert.Equal(StoredFolderMaker.Revoked, Assert.Single(revoked).GetProperty("name").GetString());
+        var revoked = (await GetItemsAsync(node, "/api/certificates")).Where(item => item.GetProperty("revokedAt").ValueKind != JsonValueKind.Null);
+        Assert.Equal(StoredFolderMaker.RevokedNode, Assert.Single(revoked).GetProperty("name").GetString());
 
         var backup = await File.ReadAllTextAsync(PathOf(format, "backup.json"), Cancel);
         Assert.Equal(release, JsonElement.Parse(backup).GetProperty("release").GetString());
@@ -84,10 +84,10 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         // A backup has no history, audit log or silences, and a restore cancels backfills and resets the timestamps of pauses.
         var stored = await StoredAnswers.ReadAsync(Path.Combine(source, "answers.json"));
         string[] different = ["/api/executions", "/api/alerts", "/api/silences", "/audit", "/backfill-held", "/api/pauses"];
-        var saved = stored.Only(path => !different.Any(part => path.Contains(part, StringComparison.Ordinal)));
-        var pauses = (await ItemsAsync(node, "/api/pauses")).Select(pause => pause.GetProperty("reason").GetString());
+        var saved = stored.FilterByPath(path => !different.Any(part => path.Contains(part, StringComparison.Ordinal)));
+        var pauses = (await GetItemsAsync(node, "/api/pauses")).Select(pause => pause.GetProperty("reason").GetString());
         Assert.Equal(["not needed", "the database moves"], pauses.Order(StringComparer.Ordinal));
-        var changed = saved.ChangedIn(await StoredAnswers.AskAsync(node, saved.Paths));
+        var changed = saved.FindChanges(await StoredAnswers.FetchAsync(node, saved.Paths));
         Assert.True(changed.Count == 0, string.Join('\n', changed));
     }
 }

@@ -6,10 +6,10 @@ namespace Dcron.SystemTests.StoredData;
 /// <summary>Writes and verifies the data that release 0.3.0 added to a store, except for <see cref="StoredCrontabs"/>.</summary>
 internal static class StoredFormat3
 {
-    public const string Marked = "repaired", Editor = "grace", ChannelSecret = "signing-key", SmtpPassword = "mail-password", SecretInput = "open-sesame";
+    public const string MarkedJob = "repaired", Editor = "grace", ChannelSecret = "signing-key", SmtpPassword = "mail-password", SecretInput = "open-sesame";
 
     /// <summary>The time on the reading node's clock. The real time would expire the silences and undo records.</summary>
-    public static readonly DateTimeOffset Read = Written.AddDays(2);
+    public static readonly DateTimeOffset ReadAt = WrittenAt.AddDays(2);
 
     /// <summary>Jobs that never run, and together have every field that needs format 3.</summary>
     public static readonly IReadOnlyDictionary<string, string> Definitions = new Dictionary<string, string>
@@ -31,13 +31,13 @@ internal static class StoredFormat3
         ["fanout"] = """{"schedule":"@manually","work":{"kind":"rabbitmq","url":"amqp://127.0.0.1:7932","exchange":"events","routingKey":""}}""",
     };
 
-    private const string Fails = """ "work":{"kind":"shell","command":"exit 1"}}""";
+    private const string FailingWork = """ "work":{"kind":"shell","command":"exit 1"}}""";
 
-    private static readonly Dictionary<string, string> WithState = new()
+    private static readonly Dictionary<string, string> StatefulJobs = new()
     {
         ["cools-down"] = """{"schedule":"* * 4 6 *","overlap":"skip","cooldown":"30d","work":{"kind":"noop"}}""",
-        ["silenced"] = """{"schedule":"@manually","labels":{"team":"legacy"},""" + Fails,
-        [Marked] = """{"schedule":"@manually",""" + Fails,
+        ["silenced"] = """{"schedule":"@manually","labels":{"team":"legacy"},""" + FailingWork,
+        [MarkedJob] = """{"schedule":"@manually",""" + FailingWork,
         ["after-repaired"] = """{"after":{"jobs":["repaired"]},"work":{"kind":"noop"}}""",
         ["secret-input"] =
             $$$"""
@@ -47,9 +47,9 @@ internal static class StoredFormat3
     };
 
     // The reading test modifies these jobs, so their responses are not recorded.
-    private static readonly Dictionary<string, string> Changing = new()
+    private static readonly Dictionary<string, string> ModifiedJobs = new()
     {
-        ["failed-once"] = """{"schedule":"@manually","pauseAfterFailures":2,""" + Fails,
+        ["failed-once"] = """{"schedule":"@manually","pauseAfterFailures":2,""" + FailingWork,
         ["undoable"] = """{"schedule":"@manually","timeout":"5m","work":{"kind":"noop"}}""",
     };
 
@@ -67,11 +67,11 @@ internal static class StoredFormat3
             """,
     };
 
-    public static IEnumerable<string> Names => Definitions.Keys.Concat(WithState.Keys).Concat(Changing.Keys);
+    public static IEnumerable<string> Names => Definitions.Keys.Concat(StatefulJobs.Keys).Concat(ModifiedJobs.Keys);
 
     public static IEnumerable<string> Paths =>
     [
-        .. Definitions.Keys.Concat(WithState.Keys).Select(name => "/api/jobs/" + name),
+        .. Definitions.Keys.Concat(StatefulJobs.Keys).Select(name => "/api/jobs/" + name),
         .. Channels.Keys.Select(name => "/api/channels/" + name),
         "/api/silences", "/api/alerts?job=silenced",
     ];
@@ -79,37 +79,37 @@ internal static class StoredFormat3
     /// <summary>Runs first, so that the snapshots contain these jobs.</summary>
     public static async Task DefineAsync(TestNode node)
     {
-        foreach (var (name, document) in Definitions.Concat(WithState).Concat(Changing)) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
+        foreach (var (name, document) in Definitions.Concat(StatefulJobs).Concat(ModifiedJobs)) await SendAsync(node, HttpMethod.Put, "/api/jobs/" + name, document);
         foreach (var (name, document) in Channels) await SendAsync(node, HttpMethod.Put, "/api/channels/" + name, document);
         foreach (var filter in (string[])[""" "jobs":["silenc*"],"labels":{"team":"legacy"},"kinds":["failed"] """, """ "nodes":["bronze"] """])
             await SendAsync(node, HttpMethod.Post, "/api/silences", $$"""{{{filter}},"until":"2025-08-01T00:00:00Z","by":"ada","reason":"migration"}""");
-        foreach (var job in (string[])["cools-down", "silenced", "failed-once", Marked]) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
+        foreach (var job in (string[])["cools-down", "silenced", "failed-once", MarkedJob]) await SendAsync(node, HttpMethod.Post, $"/api/jobs/{job}/run", "{}");
     }
 
     /// <summary>Runs last, so that no snapshot covers the mark-succeeded event and the edit is among the recent changes.</summary>
-    public static async Task SettleAsync(TestNode node)
+    public static async Task WriteFinalEntriesAsync(TestNode node)
     {
         await SendAsync(node, HttpMethod.Post, "/api/changes", $$"""{"action":"edit","jobs":["undoable"],"set":{"timeout":"10m"},"by":"{{Editor}}"}""");
         await SendAsync(node, HttpMethod.Post, "/api/alerts/acknowledge", """{"job":"fails","by":"ada","reason":"looking into it"}""");
-        var failed = Assert.Single(await ItemsAsync(node, $"/api/executions?job={Marked}")).GetProperty("id");
+        var failed = Assert.Single(await GetItemsAsync(node, $"/api/executions?job={MarkedJob}")).GetProperty("id");
         await SendAsync(node, HttpMethod.Post, $"/api/executions/{failed}/mark-succeeded", """{"by":"ada","reason":"loaded manually"}""");
         await UntilAsync(node, "the dependent job has run", async () =>
-            (await ItemsAsync(node, "/api/executions?job=after-repaired&outcome=Succeeded")).Count == 1);
-        await UntilAsync(node, "the silenced alert fires", async () => (await ItemsAsync(node, "/api/alerts?job=silenced")).Count == 1);
+            (await GetItemsAsync(node, "/api/executions?job=after-repaired&outcome=Succeeded")).Count == 1);
+        await UntilAsync(node, "the silenced alert fires", async () => (await GetItemsAsync(node, "/api/alerts?job=silenced")).Count == 1);
     }
 
     /// <summary>Another job holds the only slot, so this run waits in the journal with its secret input.</summary>
-    public static Task BeginAsync(TestNode node) =>
+    public static Task StartPendingRunAsync(TestNode node) =>
         SendAsync(node, HttpMethod.Post, "/api/jobs/secret-input/run", $$$"""{"inputs":{"code":"{{{SecretInput}}}"}}""");
 
     /// <summary>Verifies the data that the recorded responses do not cover.</summary>
-    public static async Task AssertKeptAsync(TestNode node)
+    public static async Task AssertPreservedAsync(TestNode node)
     {
         var firing = (await node.GetAsync("/api/alerts/status")).GetProperty("open").EnumerateArray().ToLookup(alert => $"{alert.GetProperty("job")}");
         Assert.Equal("looking into it", Assert.Single(firing["fails"]).GetProperty("acknowledged").GetProperty("reason").GetString());
         Assert.Equal("2025-08-01T00:00:00Z", Assert.Single(firing["silenced"]).GetProperty("silencedUntil").GetString());
 
-        var secret = Assert.Single(await ItemsAsync(node, "/api/executions?job=secret-input"));
+        var secret = Assert.Single(await GetItemsAsync(node, "/api/executions?job=secret-input"));
         Assert.Equal("Succeeded", secret.GetProperty("outcome").GetString());
         Assert.DoesNotContain(SecretInput, $"{await node.GetAsync($"/api/executions/{secret.GetProperty("id")}")}", StringComparison.Ordinal);
 
@@ -119,7 +119,7 @@ internal static class StoredFormat3
     /// <summary>Exercises the stored undo record and failure count. Call it only once per store.</summary>
     public static async Task AssertUsableAsync(TestNode node)
     {
-        var edit = Assert.Single(await ItemsAsync(node, "/api/changes"), change => $"{change.GetProperty("by")}" == Editor);
+        var edit = Assert.Single(await GetItemsAsync(node, "/api/changes"), change => $"{change.GetProperty("by")}" == Editor);
         Assert.Equal("10m", await TimeoutAsync());
         await SendAsync(node, HttpMethod.Post, $"/api/changes/{edit.GetProperty("id")}/undo", "{}");
         await UntilAsync(node, "the edit is undone", async () => await TimeoutAsync() == "5m");

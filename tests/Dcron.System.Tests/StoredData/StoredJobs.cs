@@ -41,7 +41,7 @@ internal static class StoredJobs
     };
 
     /// <summary>Created with <c>POST /v1/jobs</c>, in the format of Dkron clients.</summary>
-    public static readonly IReadOnlyDictionary<string, string> OfDkron = new Dictionary<string, string>
+    public static readonly IReadOnlyDictionary<string, string> DkronJobs = new Dictionary<string, string>
     {
         ["dk-job"] =
             """
@@ -69,7 +69,7 @@ internal static class StoredJobs
         ["after-burst"] = """{"after":{"jobs":["burst"],"on":"done"},"work":{"kind":"noop"}}""",
     };
 
-    public static IEnumerable<string> Names => Settled.Keys.Concat(OfDkron.Keys).Concat(Pending.Keys);
+    public static IEnumerable<string> Names => Settled.Keys.Concat(DkronJobs.Keys).Concat(Pending.Keys);
 
     /// <summary>The <c>--set</c> values that the writing and the reading node share.</summary>
     public static readonly string[] Settings =

@@ -17,17 +17,17 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
     public async Task A_cluster_survives_certificate_expiry_first_node_revocation_and_CA_rotation()
     {
         await JoinAllAsync();
-        await ComeBackWithExpiredCertificatesAsync();
-        await RevokeTheNodeThatSchedulesAsync();
+        await RestartWithExpiredCertificatesAsync();
+        await RevokeActiveSchedulerAsync();
 
         // The worker knows of b only through the cluster's trust updates, and b signs with a CA key that it received encrypted.
         await worker.StopAsync();
-        Expire(worker, signer: b);
+        ExpireCertificate(worker, signer: b);
         await worker.StartAsync();
-        Done(await b.DcronAsync("job apply -f -", Job));
-        Done(await b.DcronAsync("job run there --follow"));
+        AssertSucceeded(await b.DcronAsync("job apply -f -", Job));
+        AssertSucceeded(await b.DcronAsync("job run there --follow"));
         Assert.DoesNotContain("Rejected a message from node", a.Log + b.Log + worker.Log, StringComparison.Ordinal);
-        await RevokeANodeThatDoesNotHearOfItAsync();
+        await RevokeOfflineNodeAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -37,60 +37,60 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
 
     private async Task JoinAllAsync()
     {
-        var token = TokenIn(await a.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
+        var token = ExtractToken(await a.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
         await a.StartAsync();
-        Done(await worker.JoinAsync(a.Address, await a.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
-        Done(await b.JoinAsync(a.Address, await a.InviteAsync()));
-        Done(await b.DcronAsync($"context add ours https://{b.Address} --token-file -", token));
+        AssertSucceeded(await worker.JoinAsync(a.Address, await a.InviteAsync("--roles executor"), "--set", "dcron.node.tags.kind=worker"));
+        AssertSucceeded(await b.JoinAsync(a.Address, await a.InviteAsync()));
+        AssertSucceeded(await b.DcronAsync($"context add ours https://{b.Address} --token-file -", token));
         Assert.DoesNotMatch("(?i)password=", await File.ReadAllTextAsync(Path.Combine(worker.Data, "node.conf")));
     }
 
-    private async Task ComeBackWithExpiredCertificatesAsync()
+    private async Task RestartWithExpiredCertificatesAsync()
     {
         await a.StopAsync();
-        foreach (var machine in new[] { a, b, worker }) Expire(machine, signer: a);
+        foreach (var machine in new[] { a, b, worker }) ExpireCertificate(machine, signer: a);
         var waiting = worker.StartAsync();
         await worker.UntilLoggedAsync("Waiting for a new certificate");
         await a.StartAsync();
         await Task.WhenAll(waiting, b.StartAsync());
     }
 
-    private async Task RevokeTheNodeThatSchedulesAsync()
+    private async Task RevokeActiveSchedulerAsync()
     {
         var old = CertificateAuthority.FromPem(await File.ReadAllTextAsync(a.TrustFile("authority.pem")));
         var revoked = await b.DcronAsync("node revoke a --timeout 2m");
         Assert.Matches("(?s)the CA is being rotated.*store's password", revoked.Error);
         await b.UntilAsync("has a new authority", () => Task.FromResult(new[] { b, worker }.All(m => m.Config.Trust!.Fingerprint != old.Fingerprint)));
 
-        var minted = Pem.WithKey(old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime));
+        var minted = Pem.ReadCertificateWithKey(old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime));
         Assert.Matches("an untrusted CA", worker.Config.Trust!.Check(minted).Refusal);
         // The token that was issued under the old CA still works.
-        Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
-        await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
+        Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", AssertSucceeded(await b.DcronAsync("node certificates")));
+        await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.GetRevocationMessage(a.Config) is not null));
         await a.StopAsync();
         Assert.Matches("was revoked", (await Assert.ThrowsAsync<InvalidOperationException>(() => a.StartAsync())).Message);
     }
 
-    private async Task RevokeANodeThatDoesNotHearOfItAsync()
+    private async Task RevokeOfflineNodeAsync()
     {
-        var patience = TimeSpan.FromMinutes(1);
+        var timeout = TimeSpan.FromMinutes(1);
         await worker.StopAsync();
-        Assert.Null(await RevocationNotice.AskIfRevokedAsync(worker.Config, patience));
+        Assert.Null(await RevocationNotice.AskIfRevokedAsync(worker.Config, timeout));
 
-        Done(await b.DcronAsync("node revoke worker --timeout 2m"));
+        AssertSucceeded(await b.DcronAsync("node revoke worker --timeout 2m"));
 
-        Assert.Null(TrustAgent.RevocationOf(worker.Config));
+        Assert.Null(TrustAgent.GetRevocationMessage(worker.Config));
         await worker.UntilAsync("is told when it asks", async () =>
-            (await RevocationNotice.AskIfRevokedAsync(worker.Config, patience))?.EndsWith("join with a new invitation.", StringComparison.Ordinal) == true);
-        Assert.Matches("unless .* revoked", RevocationNotice.AdviceTo(worker.Config));
+            (await RevocationNotice.AskIfRevokedAsync(worker.Config, timeout))?.EndsWith("join with a new invitation.", StringComparison.Ordinal) == true);
+        Assert.Matches("unless .* revoked", RevocationNotice.GetRejoinAdvice(worker.Config));
     }
 
-    private static void Expire(TestMachine machine, TestMachine signer)
+    private static void ExpireCertificate(TestMachine machine, TestMachine signer)
     {
         var text = File.ReadAllText(machine.TrustFile("node.pem"));
-        using var key = Pem.Key(text);
-        var (own, authority) = (Pem.WithKey(text), CertificateAuthority.FromPem(File.ReadAllText(signer.TrustFile("authority.pem"))));
-        var expired = authority.Issue(own.PublicKey, NodeIdentity.Of(own)!, [], TimeProvider.System.GetUtcNow().AddDays(-100), CertificateAuthority.Lifetime);
-        File.WriteAllText(machine.TrustFile("node.pem"), Pem.Of(expired, key));
+        using var key = Pem.ReadPrivateKey(text);
+        var (own, authority) = (Pem.ReadCertificateWithKey(text), CertificateAuthority.FromPem(File.ReadAllText(signer.TrustFile("authority.pem"))));
+        var expired = authority.Issue(own.PublicKey, NodeIdentity.FromCertificate(own)!, [], TimeProvider.System.GetUtcNow().AddDays(-100), CertificateAuthority.Lifetime);
+        File.WriteAllText(machine.TrustFile("node.pem"), Pem.ExportWithKey(expired, key));
     }
 }

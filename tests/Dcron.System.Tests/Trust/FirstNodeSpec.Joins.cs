@@ -16,16 +16,16 @@ public sealed partial class FirstNodeSpec
     [Fact]
     public async Task An_invitation_admits_exactly_one_node()
     {
-        var line = Done(await first.DcronAsync("node invite")).TrimEnd().Split(' ');
+        var line = AssertSucceeded(await first.DcronAsync("node invite")).TrimEnd().Split(' ');
         await using var second = new TestMachine("second");
 
         Assert.Equal(["dcrond", "join", first.Address], line[..^1]);
-        Assert.Matches("(?s)has joined.*as executor, api.*dcrond --config", Done(await second.JoinAsync(line[2], line[3])));
-        Assert.Matches("already belongs to node second of this cluster; nothing was changed", Done(await second.JoinAsync(line[2], line[3])));
+        Assert.Matches("(?s)has joined.*as executor, api.*dcrond --config", AssertSucceeded(await second.JoinAsync(line[2], line[3])));
+        Assert.Matches("already belongs to node second of this cluster; nothing was changed", AssertSucceeded(await second.JoinAsync(line[2], line[3])));
         Assert.Equal("4s", (await second.LoadAsync()).Hocon.GetString("dcron.executor.warrant"));
         Assert.False(File.Exists(second.TrustFile("authority.pem")));
-        Assert.Matches("second.*unused", Done(await first.DcronAsync("node certificates")));
-        Refused(await next.JoinAsync(line[2], line[3]), NodeExitCode.Refused, "was already used by node second.*dcron node invite");
+        Assert.Matches("second.*unused", AssertSucceeded(await first.DcronAsync("node certificates")));
+        AssertRejected(await newcomer.JoinAsync(line[2], line[3]), NodeExitCode.Refused, "was already used by node second.*dcron node invite");
     }
 
     [Theory]
@@ -33,17 +33,17 @@ public sealed partial class FirstNodeSpec
     [InlineData("LANG")]
     public async Task A_joined_node_gives_jobs_a_minimal_environment_by_default(string? chosen)
     {
-        Done(await JoinAsync(await first.InviteAsync(), chosen is null ? [] : ["--set", $"{InheritedVariables.Key}={chosen}"]));
+        AssertSucceeded(await JoinAsync(await first.InviteAsync(), chosen is null ? [] : ["--set", $"{InheritedVariables.Key}={chosen}"]));
 
-        Assert.Equal(chosen is null ? InheritedVariables.Minimal : [chosen], (await next.LoadAsync()).Hocon.GetStringList(InheritedVariables.Key));
+        Assert.Equal(chosen is null ? InheritedVariables.Minimal : [chosen], (await newcomer.LoadAsync()).Hocon.GetStringList(InheritedVariables.Key));
     }
 
     [Fact]
     public async Task A_joined_node_adopts_commands_where_the_platform_supports_it()
     {
-        Done(await JoinAsync(await first.InviteAsync()));
+        AssertSucceeded(await JoinAsync(await first.InviteAsync()));
 
-        Assert.Equal(OperatingSystem.IsWindows() ? "kill" : "adopt", (await next.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
+        Assert.Equal(OperatingSystem.IsWindows() ? "kill" : "adopt", (await newcomer.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
     }
 
     [Fact]
@@ -54,22 +54,22 @@ public sealed partial class FirstNodeSpec
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var elsewhere = $"akka.remote.dot-netty.tcp.public-port={((IPEndPoint)closed.LocalEndPoint!).Port}";
 
-        Refused(await JoinAsync(good[..40]), NodeExitCode.Usage, "truncated");
-        Refused(await JoinAsync(node.Token), NodeExitCode.Usage, "not an invitation");
-        Refused(await JoinAsync(Token.New(Token.Join, Fingerprints.Of("other"u8)).Text), NodeExitCode.Refused, "another cluster.*Nothing was sent");
-        Refused(await JoinAsync(Token.New(Token.Join, first.Config.Trust!.Fingerprint).Text), NodeExitCode.Refused, "Unknown invitation");
-        Refused(await next.JoinAsync("127.0.0.1", good), NodeExitCode.Usage, "such as host1:8080");
-        Refused(await next.JoinAsync(closed.LocalEndPoint.ToString()!, good), NodeExitCode.Unreachable, "is unreachable");
-        Refused(await JoinAsync(good, "--set", elsewhere), NodeExitCode.Refused, "cannot reach the new node.*--address");
-        Refused(await JoinAsync(good, "--set", $"dcron.http.port={first.HttpPort}"), NodeExitCode.Port, "in use.*dcron.http.port");
-        Refused(await JoinAsync(good, "--set", "akka.cluster.roles=scheduler"), NodeExitCode.Refused, "not scheduler");
-        Refused(await next.DcrondAsync(["join", first.Address, good, "--name", "first", "--replace", .. next.Own]),
+        AssertRejected(await JoinAsync(good[..40]), NodeExitCode.Usage, "truncated");
+        AssertRejected(await JoinAsync(node.Token), NodeExitCode.Usage, "not an invitation");
+        AssertRejected(await JoinAsync(Token.New(Token.Join, Fingerprints.Compute("other"u8)).Text), NodeExitCode.Refused, "another cluster.*Nothing was sent");
+        AssertRejected(await JoinAsync(Token.New(Token.Join, first.Config.Trust!.Fingerprint).Text), NodeExitCode.Refused, "Unknown invitation");
+        AssertRejected(await newcomer.JoinAsync("127.0.0.1", good), NodeExitCode.Usage, "such as host1:8080");
+        AssertRejected(await newcomer.JoinAsync(closed.LocalEndPoint.ToString()!, good), NodeExitCode.Unreachable, "is unreachable");
+        AssertRejected(await JoinAsync(good, "--set", elsewhere), NodeExitCode.Refused, "cannot reach the new node.*--address");
+        AssertRejected(await JoinAsync(good, "--set", $"dcron.http.port={first.HttpPort}"), NodeExitCode.Port, "in use.*dcron.http.port");
+        AssertRejected(await JoinAsync(good, "--set", "akka.cluster.roles=scheduler"), NodeExitCode.Refused, "not scheduler");
+        AssertRejected(await newcomer.DcrondAsync(["join", first.Address, good, "--name", "first", "--replace", .. newcomer.IsolationOptions]),
             NodeExitCode.Refused, "already used.*--name");
-        next.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-1));
-        Refused(await JoinAsync(good), NodeExitCode.Refused, "clock is .* behind");
+        newcomer.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-1));
+        AssertRejected(await JoinAsync(good), NodeExitCode.Refused, "clock is .* behind");
 
-        next.Clock = TimeProvider.System;
-        Done(await JoinAsync(good));
+        newcomer.Clock = TimeProvider.System;
+        AssertSucceeded(await JoinAsync(good));
     }
 
     [Fact]
@@ -79,26 +79,26 @@ public sealed partial class FirstNodeSpec
         var end = made.GetProperty("expiresAt").GetDateTimeOffset();
         await first.UntilAsync("is past the invitation's end", () => Task.FromResult(TimeProvider.System.GetUtcNow() > end));
 
-        Refused(await JoinAsync(made.GetProperty("token").GetString()!), NodeExitCode.Refused, "expired at.*dcron node invite");
+        AssertRejected(await JoinAsync(made.GetProperty("token").GetString()!), NodeExitCode.Refused, "expired at.*dcron node invite");
     }
 
     [Fact]
     public async Task A_join_can_be_retried_after_failing_to_save_the_response()
     {
         var token = await first.InviteAsync();
-        var inTheWay = Directory.CreateDirectory(Path.Combine(next.Data, "node.conf.new"));
+        var inTheWay = Directory.CreateDirectory(Path.Combine(newcomer.Data, "node.conf.new"));
         Assert.Equal((int)NodeExitCode.Store, (await JoinAsync(token)).ExitCode);
         inTheWay.Delete();
 
-        Done(await JoinAsync(token));
+        AssertSucceeded(await JoinAsync(token));
 
-        Assert.Null(first.Config.Trust!.Check((await next.LoadAsync()).Trust!.Certificate).Refusal);
+        Assert.Null(first.Config.Trust!.Check((await newcomer.LoadAsync()).Trust!.Certificate).Refusal);
     }
 
     [Fact]
     public async Task Join_leaves_a_node_of_another_cluster_unchanged()
     {
-        Done(await next.InitAsync());
+        AssertSucceeded(await newcomer.InitAsync());
 
         Assert.Matches("of another cluster.*nothing was changed", (await JoinAsync(await first.InviteAsync())).Error);
     }
@@ -107,16 +107,16 @@ public sealed partial class FirstNodeSpec
     public async Task Renews_a_certificate_for_the_key_holder_until_the_node_is_replaced()
     {
         await using TestMachine old = new("twin"), anew = new("twin");
-        Done(await old.JoinAsync(first.Address, await first.InviteAsync()));
+        AssertSucceeded(await old.JoinAsync(first.Address, await first.InviteAsync()));
         using var stranger = CertificateAuthority.NewKey();
         using var signer = new SignerClient(first.Address, shown => first.Config.Trust!.Check(shown).Refusal, TimeSpan.FromMinutes(1));
 
         var own = (await RenewAsync(old, "twin.example")).Certificate;
         Assert.True(own.MatchesHostname("twin.example"));
-        var unsigned = RenewRequest.Of(stranger, []) with { Key = NodeKeys.Of(own) };
-        Assert.Matches("not signed", (await Assert.ThrowsAsync<StartException>(() => signer.PostAsync<Issued>(JoinProtocol.Renew, unsigned, default))).Message);
+        var unsigned = RenewRequest.Create(stranger, []) with { Key = NodeKeys.ExportPublicKey(own) };
+        Assert.Matches("not signed", (await Assert.ThrowsAsync<StartException>(() => signer.PostAsync<IssuedCertificate>(JoinProtocol.RenewPath, unsigned, default))).Message);
 
-        Done(await anew.JoinAsync(first.Address, await first.InviteAsync(), "--replace"));
+        AssertSucceeded(await anew.JoinAsync(first.Address, await first.InviteAsync(), "--replace"));
         Assert.Matches("was revoked", (await Assert.ThrowsAsync<TrustException>(() => RenewAsync(old, "other.example"))).Message);
     }
 
@@ -124,17 +124,17 @@ public sealed partial class FirstNodeSpec
     public async Task A_node_that_missed_a_CA_rotation_learns_of_newer_nodes()
     {
         await using var later = new TestMachine("later");
-        Done(await JoinAsync(await first.InviteAsync()));
+        AssertSucceeded(await JoinAsync(await first.InviteAsync()));
         var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
-        var folder = new TrustFolder(next.TrustFile(""), [], CertificateAuthority.Lifetime, clock);
-        folder.Follow(folder.Trust.Present.Cluster with { WantsAuthority = true, Version = folder.Trust.Present.Cluster.Version + 1 });
-        Done(await later.JoinAsync(first.Address, await first.InviteAsync()));
+        var folder = new TrustFolder(newcomer.TrustFile(""), [], CertificateAuthority.Lifetime, clock);
+        folder.ApplyUpdate(folder.Trust.Current.Cluster with { WantsAuthority = true, Version = folder.Trust.Current.Cluster.Version + 1 });
+        AssertSucceeded(await later.JoinAsync(first.Address, await first.InviteAsync()));
 
         await folder.RefreshAsync(CancellationToken.None);
         clock.Advance(TimeSpan.FromMinutes(1));
         await folder.RefreshAsync(CancellationToken.None);
 
-        Assert.NotNull(folder.Trust.Present.Cluster.Named("later"));
+        Assert.NotNull(folder.Trust.Current.Cluster.FindByName("later"));
     }
 
     private static async Task<NodeTrust> RenewAsync(TestMachine machine, string address)
@@ -144,12 +144,12 @@ public sealed partial class FirstNodeSpec
         return files.Trust;
     }
 
-    private Task<CliRun> JoinAsync(string token, params string[] more) => next.JoinAsync(first.Address, token, more);
+    private Task<CliRun> JoinAsync(string token, params string[] more) => newcomer.JoinAsync(first.Address, token, more);
 
-    private void Refused(CliRun run, NodeExitCode code, string said)
+    private void AssertRejected(CliRun run, NodeExitCode code, string errorPattern)
     {
-        Assert.Matches(said, run.Error);
+        Assert.Matches(errorPattern, run.Error);
         Assert.Equal((int)code, run.ExitCode);
-        Assert.False(Directory.Exists(next.Data));
+        Assert.False(Directory.Exists(newcomer.Data));
     }
 }

@@ -11,40 +11,40 @@ namespace Dcron.SystemTests.Trust;
 public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstNode>, IAsyncDisposable
 {
     private readonly TestMachine first = node.Machine;
-    private readonly TestMachine next = new("n" + Guid.NewGuid().ToString("n"));
+    private readonly TestMachine newcomer = new("n" + Guid.NewGuid().ToString("n"));
 
     [Fact]
     public async Task Keeps_its_jobs_and_settings_after_authentication_is_enabled()
     {
-        Assert.Matches("(?s)is in use by another process.*This cluster is unauthenticated", node.SaidWhileOpen);
+        Assert.Matches("(?s)is in use by another process.*This cluster is unauthenticated", node.ErrorsWhileUnauthenticated);
         Assert.Single((await first.JsonAsync("job list")).EnumerateArray());
-        Assert.Matches("first.*dc=eu", Done(await first.DcronAsync("node list")));
+        Assert.Matches("first.*dc=eu", AssertSucceeded(await first.DcronAsync("node list")));
     }
 
     [Fact]
     public async Task The_CLI_needs_only_a_token_to_trust_the_node()
     {
-        Assert.Equal("", await ComplaintAsync(node.Token));
-        Assert.Matches("not trusted.*Set DCRON_TOKEN", await ComplaintAsync(""));
-        Assert.Matches("the request was not sent.*another cluster", await ComplaintAsync(Token.New("api", Fingerprints.Of("other"u8)).Text));
-        Assert.Matches("truncated", await ComplaintAsync(node.Token[..^3]));
-        Assert.Matches("is an invitation", await ComplaintAsync(await first.InviteAsync()));
-        Assert.Matches("(?s)401.*DCRON_TOKEN", await ComplaintAsync("", ("DCRON_CA_FILE", first.TrustFile("authorities.pem"))));
-        next.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-2));
-        Assert.Matches("not valid before.*this machine's time is", await ComplaintAsync(node.Token));
+        Assert.Equal("", await GetCliErrorAsync(node.Token));
+        Assert.Matches("not trusted.*Set DCRON_TOKEN", await GetCliErrorAsync(""));
+        Assert.Matches("the request was not sent.*another cluster", await GetCliErrorAsync(Token.New("api", Fingerprints.Compute("other"u8)).Text));
+        Assert.Matches("truncated", await GetCliErrorAsync(node.Token[..^3]));
+        Assert.Matches("is an invitation", await GetCliErrorAsync(await first.InviteAsync()));
+        Assert.Matches("(?s)401.*DCRON_TOKEN", await GetCliErrorAsync("", ("DCRON_CA_FILE", first.TrustFile("authorities.pem"))));
+        newcomer.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-2));
+        Assert.Matches("not valid before.*this machine's time is", await GetCliErrorAsync(node.Token));
     }
 
     [Fact]
     public async Task The_environment_token_takes_precedence_over_the_context_token()
     {
-        var viewer = TokenIn(await first.DcronAsync("token create looks --role viewer"));
+        var viewer = ExtractToken(await first.DcronAsync("token create looks --role viewer"));
 
         Assert.Matches("403", (await first.DcronAsync("node invite", "", ("DCRON_TOKEN", viewer))).Error);
     }
 
     [Fact]
     public async Task Accepts_a_new_admin_token_without_a_restart() =>
-        Assert.Equal("", await ComplaintAsync(TokenIn(await first.DcrondAsync("admin-token", "--data-dir", first.Data))));
+        Assert.Equal("", await GetCliErrorAsync(ExtractToken(await first.DcrondAsync("admin-token", "--data-dir", first.Data))));
 
     [Theory]
     [InlineData("node invite --roles scheduler", "SQLite.*dcron store copy")]
@@ -59,21 +59,21 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
         const string post = "POST /trust/join HTTP/1.1\r\nHost: first\r\n";
 
         var statuses = await Task.WhenAll(
-            StatusOfAsync($"{post}X-Long: {new string('x', 33_000)}\r\n\r\n"),
-            StatusOfAsync($"{post}Content-Length: 17000\r\n\r\n"),
-            StatusOfAsync($"{post}Content-Length: 2\r\n\r\n{{}}"),
-            StatusOfAsync($"{post}Content-Length: 100\r\n\r\n{{"),
-            StatusOfAsync(post));
+            GetStatusCodeAsync($"{post}X-Long: {new string('x', 33_000)}\r\n\r\n"),
+            GetStatusCodeAsync($"{post}Content-Length: 17000\r\n\r\n"),
+            GetStatusCodeAsync($"{post}Content-Length: 2\r\n\r\n{{}}"),
+            GetStatusCodeAsync($"{post}Content-Length: 100\r\n\r\n{{"),
+            GetStatusCodeAsync(post));
 
         Assert.Equal(["431", "413", "400", "408", "408"], statuses);
     }
 
-    public ValueTask DisposeAsync() => next.DisposeAsync();
+    public ValueTask DisposeAsync() => newcomer.DisposeAsync();
 
-    private async Task<string> ComplaintAsync(string token, params (string, string)[] more) =>
-        (await next.DcronAsync($"node certificates --endpoint https://{first.Address}", "", [("DCRON_TOKEN", token), .. more])).Error;
+    private async Task<string> GetCliErrorAsync(string token, params (string, string)[] more) =>
+        (await newcomer.DcronAsync($"node certificates --endpoint https://{first.Address}", "", [("DCRON_TOKEN", token), .. more])).Error;
 
-    private async Task<string> StatusOfAsync(string request)
+    private async Task<string> GetStatusCodeAsync(string request)
     {
         using var tcp = new TcpClient("127.0.0.1", first.HttpPort);
         await using var tls = new SslStream(tcp.GetStream());

@@ -12,20 +12,20 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
     [Fact]
     public async Task It_exits_instead_of_founding_or_joining_a_cluster()
     {
-        Done(await good.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
+        AssertSucceeded(await good.InitAsync("--store", "postgresql", "--set", $"dcron.postgresql.connection-string={await postgres.CreateDatabaseAsync()}"));
         await good.StartAsync();
-        Done(await revoked.JoinAsync(good.Address, await good.InviteAsync()));
+        AssertSucceeded(await revoked.JoinAsync(good.Address, await good.InviteAsync()));
         var staleTrust = await File.ReadAllTextAsync(revoked.TrustFile("cluster.json"), TestContext.Current.CancellationToken);
-        Done(await good.DcronAsync("node revoke revoked --timeout 2m"));
+        AssertSucceeded(await good.DcronAsync("node revoke revoked --timeout 2m"));
         await good.UntilLoggedAsync("has a new certificate authority");
 
         await good.StopAsync();
-        await ExitsAsRevokedAsync();
+        await AssertExitsAsRevokedAsync();
         Assert.Contains("was revoked", (await Assert.ThrowsAsync<InvalidOperationException>(() => revoked.StartAsync())).Message, StringComparison.Ordinal);
 
         await good.StartAsync();
         await File.WriteAllTextAsync(revoked.TrustFile("cluster.json"), staleTrust, TestContext.Current.CancellationToken);
-        await ExitsAsRevokedAsync();
+        await AssertExitsAsRevokedAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -34,9 +34,9 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
         await good.DisposeAsync();
     }
 
-    private async Task ExitsAsRevokedAsync()
+    private async Task AssertExitsAsRevokedAsync()
     {
-        await using var node = TestNode.StartAsSetUp("revoked", revoked.Data, new HttpClient());
+        await using var node = TestNode.StartFromNodeConf("revoked", revoked.Data, new HttpClient());
 
         Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
         Assert.Contains("The node revoked was revoked", node.Log, StringComparison.Ordinal);

@@ -12,12 +12,12 @@ public sealed class CrontabImportSpec(UiCluster ui)
         var (node, former) = (ui.Cluster.Nodes[0], Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value);
         await node.PutJobAsync(former, new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
         await using var page = await ui.OpenAsync($"jobs/{former}");
-        await page.UntilSaysAsync("0 3 29 2 *");
-        await page.GoAsync("import");
+        await page.WaitForTextAsync("0 3 29 2 *");
+        await page.LoadAsync("import");
 
-        await page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)").FillAsync(Line);
+        await page.FindByRole(AriaRole.Textbox, "Crontab (output of crontab -l)").FillAsync(Line);
 
-        await page.UntilSaysAsync("Updates the existing job");
+        await page.WaitForTextAsync("Updates the existing job");
         (await node.Http.DeleteAsync($"/api/jobs/{former}")).EnsureSuccessStatusCode();
     }
 
@@ -27,9 +27,9 @@ public sealed class CrontabImportSpec(UiCluster ui)
         var node = ui.Cluster.Nodes[0];
         await node.PutJobAsync("zone-kept", new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
         await using var page = await ui.OpenAsync("jobs/zone-kept");
-        await page.UntilSaysAsync("0 3 29 2 *");
-        await page.GoAsync("import");
-        var crontab = page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)");
+        await page.WaitForTextAsync("0 3 29 2 *");
+        await page.LoadAsync("import");
+        var crontab = page.FindByRole(AriaRole.Textbox, "Crontab (output of crontab -l)");
         var updates = page.Page.GetByText("Updates the existing job");
 
         await crontab.FillAsync("# dcron: name=zone-kept\n0 3 29 2 * uptime");
@@ -38,7 +38,7 @@ public sealed class CrontabImportSpec(UiCluster ui)
         await Assertions.Expect(page.Page.Locator(".preview code")).ToHaveTextAsync("date");
         await Assertions.Expect(updates).ToBeHiddenAsync();
 
-        await page.EnterAsync("Time zone of the source host", "Asia/Tokyo");
+        await page.FillAndSubmitAsync("Time zone of the source host", "Asia/Tokyo");
         await Assertions.Expect(updates).ToBeVisibleAsync();
         (await node.Http.DeleteAsync("/api/jobs/zone-kept")).EnsureSuccessStatusCode();
     }

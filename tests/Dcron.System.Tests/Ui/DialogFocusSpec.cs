@@ -24,15 +24,15 @@ public sealed class DialogFocusSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("pauses");
         await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
-        await page.Named(AriaRole.Button, opener).PressAsync("Enter");
-        await page.Named(AriaRole.Button, "Cancel").FocusAsync();
+        await page.FindByRole(AriaRole.Button, opener).PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Cancel").FocusAsync();
 
-        await ReleaseAsync(page);
+        await ReleaseHeldMessagesAsync(page);
 
-        await Expect(page.Named(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
+        await Expect(page.FindByRole(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
         await page.Page.Keyboard.PressAsync("Enter");
         await Expect(page.Page.GetByRole(AriaRole.Dialog)).ToBeHiddenAsync();
-        await Expect(page.Named(AriaRole.Button, opener)).ToBeFocusedAsync();
+        await Expect(page.FindByRole(AriaRole.Button, opener)).ToBeFocusedAsync();
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class DialogFocusSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("pauses");
         await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
-        await page.Named(AriaRole.Button, opener).PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, opener).PressAsync("Enter");
         await page.Page.GetByRole(AriaRole.Dialog).WaitForAsync();
 
         await page.Page.Keyboard.TypeAsync("team=billing");
@@ -55,17 +55,17 @@ public sealed class DialogFocusSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("jobs/clean-up");
         await page.Page.EvaluateAsync(HoldMessagesOnceADialogAppears);
-        await page.Named(AriaRole.Button, "More").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "More").ClickAsync();
         await page.Page.GetByRole(AriaRole.Menuitem, new() { Name = "Delete", Exact = true }).ClickAsync();
-        await page.Named(AriaRole.Button, "Cancel").FocusAsync();
+        await page.FindByRole(AriaRole.Button, "Cancel").FocusAsync();
 
-        await ReleaseAsync(page);
+        await ReleaseHeldMessagesAsync(page);
 
-        await Expect(page.Named(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
+        await Expect(page.FindByRole(AriaRole.Button, "Cancel")).ToBeFocusedAsync();
     }
 
     // Waits for the dialog's setup with theme changes. Each is a round trip that leaves the focus alone, and the setup takes fewer than six.
-    private static async Task ReleaseAsync(UiPage page)
+    private static async Task ReleaseHeldMessagesAsync(UiPage page)
     {
         await page.Page.EvaluateAsync("release()");
         for (var trip = 0; trip < 6; trip++) await page.UseThemeAsync(dark: trip % 2 == 0);

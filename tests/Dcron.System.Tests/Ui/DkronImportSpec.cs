@@ -20,16 +20,16 @@ public sealed class DkronImportSpec(UiCluster ui)
 
         await using var page = await ui.OpenAsync("import");
         await page.Page.GetByLabel("Dkron URL").FillAsync("http://127.0.0.1:1");
-        await page.Named(AriaRole.Button, "Preview jobs").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Preview jobs").ClickAsync();
         await Assertions.Expect(page.Page.Locator(".mud-input-error").First).ToBeVisibleAsync();
         await page.Page.GetByLabel("Dkron URL").FillAsync(old.Process.Http.BaseAddress!.ToString());
-        await page.Named(AriaRole.Button, "Preview jobs").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Preview jobs").ClickAsync();
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Cell, new PageGetByRoleOptions { Name = "old-nightly" })).ToBeVisibleAsync();
-        await page.ShootAsync("import-dkron-1440-light");
+        await page.TakeScreenshotAsync("import-dkron-1440-light");
         await page.AssertAccessibleAsync();
 
-        await page.Named(AriaRole.Button, "Copy 2 jobs").ClickAsync();
-        await page.Named(AriaRole.Button, "Go to jobs").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Copy 2 jobs").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Go to jobs").ClickAsync();
         await Assertions.Expect(page.Page).ToHaveURLAsync(new Uri(ui.Cluster.Nodes[0].Http.BaseAddress!, "jobs").ToString());
 
         var copied = await ui.Cluster.Nodes[0].GetAsync("/api/jobs/old-nightly");

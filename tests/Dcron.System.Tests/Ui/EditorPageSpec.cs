@@ -14,7 +14,7 @@ public sealed class EditorPageSpec(UiCluster ui)
 
         await Assertions.Expect(page.Page.Locator(".editor")).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
         await page.OpenSectionsAsync();
-        await page.Named(AriaRole.Button, "Create job").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
         await Field(page, "Name").FillAsync("by-form");
         await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeHiddenAsync();
@@ -25,11 +25,11 @@ public sealed class EditorPageSpec(UiCluster ui)
         await Assertions.Expect(Yaml(page)).ToHaveValueAsync(
             "name: by-form\nlabels:\n  team: ops\n  cost: low\nschedule: 30 2 * * 1-5\ntimezone: Europe/Berlin\nwork:\n  kind: shell\n  command: echo <b>\"hello\"</b> & goodbye\nretry:\n  attempts: 3\n");
         await Assertions.Expect(page.Page.GetByText("One of these 3 nodes:")).ToBeVisibleAsync();
-        await page.ShootAsync("editor-filled");
-        await page.Named(AriaRole.Button, "Create job").ClickAsync();
-        await page.UntilAtAsync("jobs/by-form");
+        await page.TakeScreenshotAsync("editor-filled");
+        await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
+        await page.WaitForAddressAsync("jobs/by-form");
 
-        var job = await JobAsync("by-form");
+        var job = await GetJobAsync("by-form");
         Assert.Equal("echo <b>\"hello\"</b> & goodbye", job.GetProperty("work").GetProperty("command").GetString());
         Assert.Equal(3, job.GetProperty("retry").GetProperty("attempts").GetInt32());
     }
@@ -49,23 +49,23 @@ public sealed class EditorPageSpec(UiCluster ui)
 
         await Field(page, "Labels").FillAsync("team ops");
         await Field(page, "Alert after failures").FillAsync("3");
-        await page.Named(AriaRole.Button, "Create job").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.GetByText("Has no value for 'team ops'").First).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.GetByText("would pause without an alert").First).ToBeVisibleAsync();
-        await page.AssertEveryLookAsync("editor-refused");
+        await page.AssertAllLayoutsAsync("editor-refused");
 
         await Field(page, "Labels").FillAsync("team: ops");
         await Field(page, "Alert after failures").FillAsync("2");
-        await page.Named(AriaRole.Button, "Create job").ClickAsync();
-        await page.UntilAtAsync("jobs/on-call");
+        await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
+        await page.WaitForAddressAsync("jobs/on-call");
 
-        var job = await JobAsync("on-call");
+        var job = await GetJobAsync("on-call");
         Assert.Equal("""{"team":"ops"}""", job.GetProperty("labels").GetRawText());
         Assert.Equal("""{"name":"Ops","email":"ops@example.org"}""", job.GetProperty("owner").GetRawText());
         Assert.Equal("""{"afterFailures":2,"keepFiringFor":"10m"}""", job.GetProperty("alerts").GetRawText());
         Assert.Equal("[23,24]", job.GetProperty("work").GetProperty("successExitCodes").GetRawText());
-        await page.GoAsync("jobs/on-call/edit");
+        await page.LoadAsync("jobs/on-call/edit");
         await Assertions.Expect(page.Page.Locator("details[open] summary b")).ToHaveTextAsync(["About", "Failure handling", "Alerts"]);
         foreach (var (label, text) in fields) await Assertions.Expect(Field(page, label)).ToHaveValueAsync(text);
     }
@@ -79,10 +79,10 @@ public sealed class EditorPageSpec(UiCluster ui)
         await Assertions.Expect(Field(page, "URL")).ToHaveValueAsync("http://127.0.0.1:1/");
         await page.OpenSectionsAsync();
         await Field(page, "Description").FillAsync("Written as YAML");
-        await page.Named(AriaRole.Button, "Create job").ClickAsync();
-        await page.UntilAtAsync("jobs/by-yaml");
+        await page.FindByRole(AriaRole.Button, "Create job").ClickAsync();
+        await page.WaitForAddressAsync("jobs/by-yaml");
 
-        var job = await JobAsync("by-yaml");
+        var job = await GetJobAsync("by-yaml");
         Assert.Equal(7, job.GetProperty("priority").GetInt32());
         Assert.Equal("Written as YAML", job.GetProperty("description").GetString());
     }
@@ -108,7 +108,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/half-edited/edit");
         await page.Page.EvaluateAsync("() => sessionStorage.setItem('dcron-draft' + location.pathname, JSON.stringify({ revision: 1, text: 'name: half-edited\\nschedule: \\'@manually\\'\\nwork: {kind: shell, command: echo 1}\\npriority: 5\\n' }))");
 
-        await page.GoAsync("jobs/half-edited/edit");
+        await page.LoadAsync("jobs/half-edited/edit");
 
         await Assertions.Expect(page.Page.GetByText("Someone else changed this job")).ToBeVisibleAsync();
         Assert.Contains("priority: 5", await Yaml(page).InputValueAsync());
@@ -120,22 +120,22 @@ public sealed class EditorPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("new");
 
         await page.Page.GetByLabel("Paste a crontab line").FillAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
-        await page.Named(AriaRole.Button, "import them").ClickAsync();
-        var crontab = page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)");
+        await page.FindByRole(AriaRole.Button, "import them").ClickAsync();
+        var crontab = page.FindByRole(AriaRole.Textbox, "Crontab (output of crontab -l)");
         await Assertions.Expect(crontab).ToHaveValueAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
         await crontab.FillAsync("# dcron:name=by-crontab\n*/5 1 * * * /usr/bin/true --once\n61 * * * * never\n");
-        var preview = page.Named(AriaRole.Region, "Import preview");
+        var preview = page.FindByRole(AriaRole.Region, "Import preview");
         await Assertions.Expect(preview.GetByText("by-crontab")).ToBeVisibleAsync();
         await Assertions.Expect(preview.GetByText("61 * * * * never")).ToBeVisibleAsync();
         await page.ReloadAsync();
         await Assertions.Expect(preview.GetByText("by-crontab")).ToBeVisibleAsync();
-        await page.ShootAsync("import-preview");
-        await page.Named(AriaRole.Button, "Import 1 job").ClickAsync();
+        await page.TakeScreenshotAsync("import-preview");
+        await page.FindByRole(AriaRole.Button, "Import 1 job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("1 job done")).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Go to jobs").ClickAsync();
-        await page.UntilAtAsync("jobs");
+        await page.FindByRole(AriaRole.Button, "Go to jobs").ClickAsync();
+        await page.WaitForAddressAsync("jobs");
 
-        Assert.Equal("/usr/bin/true --once", (await JobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString());
+        Assert.Equal("/usr/bin/true --once", (await GetJobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString());
     }
 
     [Fact]
@@ -144,7 +144,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("new");
 
         await page.Page.GetByLabel("Paste a crontab line").FillAsync("0 3 * * * joe /srv/run.sh");
-        await page.Named(AriaRole.Button, "the user to run as").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "the user to run as").ClickAsync();
 
         await Assertions.Expect(Field(page, "Command")).ToHaveValueAsync("/srv/run.sh");
         await Assertions.Expect(Field(page, "Run as")).ToHaveValueAsync("joe");
@@ -162,13 +162,13 @@ public sealed class EditorPageSpec(UiCluster ui)
         await PutAsync("0 5 * * *");
         await Assertions.Expect(page.Page.GetByText("Someone else changed this job")).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.Locator("ins")).ToHaveTextAsync("0 5 * * *");
-        await page.ShootAsync("editor-overtaken");
-        await page.Named(AriaRole.Button, "Apply my changes to their version").ClickAsync();
+        await page.TakeScreenshotAsync("editor-overtaken");
+        await page.FindByRole(AriaRole.Button, "Apply my changes to their version").ClickAsync();
         await Assertions.Expect(Field(page, "Schedule")).ToHaveValueAsync("0 5 * * *");
-        await page.Named(AriaRole.Button, "Save").ClickAsync();
-        await page.UntilAtAsync("jobs/by-two");
+        await page.FindByRole(AriaRole.Button, "Save").ClickAsync();
+        await page.WaitForAddressAsync("jobs/by-two");
 
-        var job = await JobAsync("by-two");
+        var job = await GetJobAsync("by-two");
         Assert.Equal(("Mine", "0 5 * * *"), (job.GetProperty("description").GetString(), job.GetProperty("schedule").GetString()));
     }
 
@@ -179,7 +179,7 @@ public sealed class EditorPageSpec(UiCluster ui)
     private Task PutAsync(string schedule) => ui.Cluster.Nodes[0].PutJobAsync("by-two", new { schedule, work = new { kind = "noop" } });
 
     // Retries until the scheduler itself responds. If it is slow, the node serves its read model and marks the response as stale.
-    private async Task<JsonElement> JobAsync(string name)
+    private async Task<JsonElement> GetJobAsync(string name)
     {
         JsonElement job = default;
         await Until.TrueAsync($"the scheduler shows {name}", async () =>

@@ -24,11 +24,11 @@ public sealed class EveryPageSpec(UiCluster ui)
     public async Task Renders_and_is_accessible(string address, string name)
     {
         await using var page = await ui.OpenAsync(address, dark: true);
-        await page.UntilSaysAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
-        await page.AssertFocusIsSeenAsync();
+        await page.WaitForTextAsync(address is "" or "jobs" or "jobs/orders-extract" ? "code 2" : "Dcron");
+        await page.AssertFocusIsVisibleAsync();
         await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
-        await page.AssertEveryLookAsync(name, isMainPage: true);
-        await page.AssertKeysReachAllAsync();
+        await page.AssertAllLayoutsAsync(name, isMainPage: true);
+        await page.AssertKeyboardReachableAsync();
     }
 
     [Fact]
@@ -41,10 +41,10 @@ public sealed class EveryPageSpec(UiCluster ui)
         {
             await page.Page.EvaluateAsync("route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }", route);
             await Assertions.Expect(page.Page.Locator("h1:not([data-left])")).ToBeVisibleAsync();
-            await page.ShootAsync("zoomed" + route.Replace('/', '-'));
+            await page.TakeScreenshotAsync("zoomed" + route.Replace('/', '-'));
             await page.AssertAccessibleAsync();
-            await page.AssertFocusIsSeenAsync();
-            await page.AssertKeysReachAllAsync();
+            await page.AssertFocusIsVisibleAsync();
+            await page.AssertKeyboardReachableAsync();
             Assert.True(await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{route} is wider than the window.");
         }
     }
@@ -59,25 +59,25 @@ public sealed class EveryPageSpec(UiCluster ui)
 
     [Fact]
     public void Navigation_links_lead_to_existing_pages_and_require_their_rights() =>
-        Assert.All(Place.All.SelectMany(place => place.Pages), link => Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]]));
+        Assert.All(SidebarSection.All.SelectMany(place => place.Pages), link => Assert.True(link.Needs >= PageRights.Rows["/" + link.Address.Split('?')[0]]));
 
     [Fact]
     public async Task Addresses_of_merged_pages_redirect_and_search_opens_pages()
     {
         await using var page = await ui.OpenAsync("cluster");
-        await page.UntilAtAsync("nodes");
-        await page.UntilSaysAsync("Term history");
+        await page.WaitForAddressAsync("nodes");
+        await page.WaitForTextAsync("Term history");
         await Assertions.Expect(page.Page.Locator(".rail a > span")).ToHaveTextAsync(["Overview", "Jobs", "Runs", "Alerts", "System"]);
-        await page.MoveAsync("pauses", "The disk is being replaced");
-        await page.UntilAtAsync("jobs?state=paused");
-        await page.GoAsync("runs?job=sales-facts");
-        await page.UntilAtAsync("jobs/sales-facts?tab=grid");
+        await page.NavigateInAppAsync("pauses", "The disk is being replaced");
+        await page.WaitForAddressAsync("jobs?state=paused");
+        await page.LoadAsync("runs?job=sales-facts");
+        await page.WaitForAddressAsync("jobs/sales-facts?tab=grid");
         await Assertions.Expect(page.Page.Locator(".run-grid")).ToBeVisibleAsync();
 
         await page.Page.Keyboard.TypeAsync("/channels");
-        await page.Named(AriaRole.Option, "Channels").ClickAsync();
-        await page.UntilAtAsync("alerts/channels");
-        await page.MoveAsync("new?label=team%3Dops", "Create job");
+        await page.FindByRole(AriaRole.Option, "Channels").ClickAsync();
+        await page.WaitForAddressAsync("alerts/channels");
+        await page.NavigateInAppAsync("new?label=team%3Dops", "Create job");
         await Assertions.Expect(page.Page.GetByLabel("Labels", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("team=ops");
     }
 }

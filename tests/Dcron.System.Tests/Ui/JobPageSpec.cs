@@ -13,10 +13,10 @@ public sealed class JobPageSpec(UiCluster ui)
         await ui.Cluster.Nodes[0].PutJobAsync("by-hand", new { schedule = "@manually", work = new { kind = "shell", command = "echo \"for $WHOM: <b>&</b>\"; printf '\\033[31mred\\033[0m\\n'; for i in $(seq 600); do echo line $i; sleep 0.1; done" } });
         await using var page = await ui.OpenAsync("jobs/by-hand", node: ui.Cluster.Nodes[1]);
 
-        await page.Named(AriaRole.Button, "Run now").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Run now").ClickAsync();
         await page.Page.GetByLabel("Variables for this run").FillAsync("WHOM=Ada");
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
-        await page.UntilAtAsync("executions/by-hand.*");
+        await page.WaitForAddressAsync("executions/by-hand.*");
 
         var output = page.Page.GetByRole(AriaRole.Log);
         await Assertions.Expect(output).ToContainTextAsync("line 20");
@@ -26,16 +26,16 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Page.GetByLabel("Filter lines").FillAsync("red");
         await Assertions.Expect(output.Locator(".ansi-red")).ToHaveTextAsync("red");
         await page.Page.GetByLabel("Filter lines").FillAsync("");
-        await page.ShootAsync("execution-1440-light");
+        await page.TakeScreenshotAsync("execution-1440-light");
         await page.AssertAccessibleAsync();
 
-        await page.Named(AriaRole.Button, "Kill").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Kill").ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("seen enough");
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.GetByText("seen enough").First).ToBeVisibleAsync();
 
-        await page.Named(AriaRole.Button, "Delete output").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Delete output").ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Delete output" }).ClickAsync();
         await Assertions.Expect(output).ToHaveTextAsync("1[output deleted]");
     }
@@ -47,17 +47,17 @@ public sealed class JobPageSpec(UiCluster ui)
         await ui.Cluster.Nodes[0].PutJobAsync("hung", new { schedule = "@every 1s", overlap = "skip", work });
         await using var page = await ui.OpenAsync("jobs/hung");
 
-        await Assertions.Expect(page.Named(AriaRole.Region, "Latest run")).ToContainTextAsync("waiting for a lock");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Latest run")).ToContainTextAsync("waiting for a lock");
         await Assertions.Expect(page.Page.Locator(".run-table tbody tr")).ToContainTextAsync(["Running", "times since"]);
         await Assertions.Expect(page.Page.Locator(".run-table tbody tr")).ToHaveCountAsync(2);
-        await page.ShootAsync("job-hung");
+        await page.TakeScreenshotAsync("job-hung");
         (await ui.Cluster.Nodes[0].Http.PostAsJsonAsync("/api/jobs/hung/pause", new { })).EnsureSuccessStatusCode().Dispose();
-        await page.Named(AriaRole.Button, "Kill hung").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Kill hung").ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Region, "Latest run")).ToContainTextAsync("Cancelled");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Latest run")).ToContainTextAsync("Cancelled");
 
-        await page.MoveAsync("jobs/sync-crm", "This job is flapping");
-        await page.MoveAsync("jobs/orders-extract", "Workflow");
+        await page.NavigateInAppAsync("jobs/sync-crm", "This job is flapping");
+        await page.NavigateInAppAsync("jobs/orders-extract", "Workflow");
         await Assertions.Expect(page.Page.Locator(".chain-step")).ToHaveCountAsync(5);
     }
 
@@ -67,13 +67,13 @@ public sealed class JobPageSpec(UiCluster ui)
         await ui.Cluster.Nodes[0].PutJobAsync("by-whom", new { schedule = "@manually", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/by-whom");
 
-        await page.Named(AriaRole.Button, "Identify yourself").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Identify yourself").ClickAsync();
         await page.Page.GetByLabel("Your name").FillAsync("Grace Höpper");
-        await page.Named(AriaRole.Button, "Save").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Save").ClickAsync();
         // Saving reloads the page, which closes the dialog.
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
-        await page.UntilLiveAsync();
-        await page.Named(AriaRole.Button, "Run now").ClickAsync();
+        await page.WaitUntilInteractiveAsync();
+        await page.FindByRole(AriaRole.Button, "Run now").ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
 
         await Assertions.Expect(page.Page.GetByText("Trigger: manual, by Grace Höpper")).ToBeVisibleAsync();
@@ -98,8 +98,8 @@ public sealed class JobPageSpec(UiCluster ui)
         pause.EnsureSuccessStatusCode();
         await using var page = await ui.OpenAsync("jobs/at-rest?tab=why");
 
-        const string told = @"^The job was paused at [0-9-]{10} [0-9:]{8} UTC\+0[12]:00 by Ada \(migration\)\.$";
-        await Assertions.Expect(page.Page.GetByText(new Regex(told, RegexOptions.None, TimeSpan.FromSeconds(1)))).ToBeVisibleAsync();
+        const string expected = @"^The job was paused at [0-9-]{10} [0-9:]{8} UTC\+0[12]:00 by Ada \(migration\)\.$";
+        await Assertions.Expect(page.Page.GetByText(new Regex(expected, RegexOptions.None, TimeSpan.FromSeconds(1)))).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -112,13 +112,13 @@ public sealed class JobPageSpec(UiCluster ui)
         await page.Page.GetByRole(AriaRole.Link, new PageGetByRoleOptions { Name = "Revision 1" }).ClickAsync();
         await Assertions.Expect(page.Page.Locator(".diff .gone")).ToContainTextAsync("echo first");
         await Assertions.Expect(page.Page.Locator(".diff .new")).ToContainTextAsync("echo second");
-        await page.ShootAsync("job-changes-1440-light");
+        await page.TakeScreenshotAsync("job-changes-1440-light");
         await page.AssertAccessibleAsync();
 
         await page.Page.GetByText("Edit from revision 1").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("1 change", new PageGetByTextOptions { Exact = true })).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Save").ClickAsync();
-        await page.UntilAtAsync("jobs/changed");
+        await page.FindByRole(AriaRole.Button, "Save").ClickAsync();
+        await page.WaitForAddressAsync("jobs/changed");
         await page.Page.GotoAsync(page.Page.Url + "?tab=definition");
         await Assertions.Expect(page.Page.Locator(".source")).ToContainTextAsync("echo first");
     }
@@ -130,7 +130,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/asked?tab=why");
 
         await page.Page.GetByLabel("At", new PageGetByLabelOptions { Exact = true }).FillAsync("2020-02-03T04:05");
-        await page.Named(AriaRole.Button, "Explain").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Explain").ClickAsync();
 
         await Assertions.Expect(page.Page.GetByText("Nothing was due at 2020-02-03 04:05:00 UTC+01:00")).ToBeVisibleAsync();
     }
@@ -141,19 +141,19 @@ public sealed class JobPageSpec(UiCluster ui)
         await ui.Cluster.Nodes[0].PutJobAsync("not-wanted", new { schedule = "@manually", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/not-wanted");
 
-        await page.Named(AriaRole.Button, "More").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "More").ClickAsync();
         await page.Page.Locator(".mud-popover-open").GetByText("Delete", new() { Exact = true }).ClickAsync();
-        await page.Named(AriaRole.Button, "Delete 1 job").ClickAsync();
-        await page.Named(AriaRole.Button, "Done").ClickAsync();
-        await page.UntilAtAsync("jobs");
+        await page.FindByRole(AriaRole.Button, "Delete 1 job").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Done").ClickAsync();
+        await page.WaitForAddressAsync("jobs");
 
-        await page.MoveAsync("deleted?label=team%3Dnone", "No deleted job has this label");
+        await page.NavigateInAppAsync("deleted?label=team%3Dnone", "No deleted job has this label");
         await page.ChooseLabelAsync("");
-        await Assertions.Expect(page.Named(AriaRole.Link, "not-wanted")).ToBeVisibleAsync();
+        await Assertions.Expect(page.FindByRole(AriaRole.Link, "not-wanted")).ToBeVisibleAsync();
         await page.AssertAccessibleAsync();
-        await page.GoAsync("jobs/not-wanted");
-        await page.Named(AriaRole.Button, "Restore job").ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Button, "Run now")).ToBeVisibleAsync();
+        await page.LoadAsync("jobs/not-wanted");
+        await page.FindByRole(AriaRole.Button, "Restore job").ClickAsync();
+        await Assertions.Expect(page.FindByRole(AriaRole.Button, "Run now")).ToBeVisibleAsync();
     }
 
     [Theory]

@@ -15,12 +15,12 @@ public sealed class JobsPageSpec(UiCluster ui)
 
         foreach (var name in new[] { "many-one", "many-two", "many-three" }) await page.Page.GetByLabel("Select " + name, new PageGetByLabelOptions { Exact = true }).CheckAsync();
         await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Pause").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Pause").ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("The tape is full");
-        await page.ShootAsync("jobs-pause");
-        await page.Named(AriaRole.Button, "Pause 3 jobs").ClickAsync();
+        await page.TakeScreenshotAsync("jobs-pause");
+        await page.FindByRole(AriaRole.Button, "Pause 3 jobs").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("3 jobs done")).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Done").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Done").ClickAsync();
 
         await Assertions.Expect(rows.Filter(new LocatorFilterOptions { HasText = "The tape is full" })).ToHaveCountAsync(3);
         await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeHiddenAsync();
@@ -33,7 +33,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs");
 
         await page.Page.GetByLabel("Search by name, description, label or command").FillAsync("kept-t");
-        await page.UntilAtAsync("jobs?q=kept-t");
+        await page.WaitForAddressAsync("jobs?q=kept-t");
         await Assertions.Expect(page.Page.Locator("tr.job")).ToHaveCountAsync(2);
         await page.ChooseLabelAsync("team=night");
         await page.Page.Locator("th .sort").First.ClickAsync();
@@ -41,7 +41,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
 
         await page.Page.ReloadAsync();
-        await page.UntilLiveAsync();
+        await page.WaitUntilInteractiveAsync();
 
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
         await page.ChooseLabelAsync("");
@@ -59,7 +59,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         Assert.True(place > 0, "The job is to be seen without going down.");
 
         await link.ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Heading, "bank-statements")).ToBeFocusedAsync();
+        await Assertions.Expect(page.FindByRole(AriaRole.Heading, "bank-statements")).ToBeFocusedAsync();
         await page.Page.GoBackAsync();
 
         await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
@@ -84,10 +84,10 @@ public sealed class JobsPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs?label=team%3Dshop");
         var names = page.Page.Locator("tr.job .name a");
         await Assertions.Expect(names.First).ToHaveTextAsync("import-orders");
-        await page.Named(AriaRole.Link, "Failing 1").ClickAsync();
+        await page.FindByRole(AriaRole.Link, "Failing 1").ClickAsync();
         await Assertions.Expect(names).ToHaveTextAsync(["import-orders"]);
 
-        await page.MoveAsync("jobs", "ad-spend");
+        await page.NavigateInAppAsync("jobs", "ad-spend");
         await Assertions.Expect(names.Nth(19)).ToBeInViewportAsync(new LocatorAssertionsToBeInViewportOptions { Ratio = 1 });
     }
 

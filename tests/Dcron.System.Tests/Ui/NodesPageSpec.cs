@@ -9,13 +9,13 @@ public sealed class NodesPageSpec(UiCluster ui)
     public async Task Filters_nodes_by_group_and_name_and_keeps_filters_in_the_URL()
     {
         await using var page = await ui.OpenAsync("nodes?group=rack");
-        await page.Named(AriaRole.Link, "without this tag").ClickAsync();
-        await page.UntilSaysAsync("no rack");
+        await page.FindByRole(AriaRole.Link, "without this tag").ClickAsync();
+        await page.WaitForTextAsync("no rack");
         await page.Page.GetByLabel("Find a node").PressSequentiallyAsync("n3");
-        await page.UntilSaysAsync("1 of 3 nodes");
+        await page.WaitForTextAsync("1 of 3 nodes");
         await page.Page.WaitForFunctionAsync("() => location.search.includes('q=n3')");
         await page.ReloadAsync();
-        await page.UntilSaysAsync("1 of 3 nodes");
+        await page.WaitForTextAsync("1 of 3 nodes");
     }
 
     [Fact]
@@ -26,7 +26,7 @@ public sealed class NodesPageSpec(UiCluster ui)
 
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Drain" }).ClickAsync();
         await page.Page.GetByLabel("Reason").FillAsync("new disk");
-        await page.Named(AriaRole.Button, "Drain node").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Drain node").ClickAsync();
         await Assertions.Expect(row).ToContainTextAsync("new disk");
 
         await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain" }).ClickAsync();

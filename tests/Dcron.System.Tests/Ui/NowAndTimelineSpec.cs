@@ -16,39 +16,39 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await node.PutJobAsync("now-broken", new { schedule = "@manually", labels, work = new { kind = "shell", command } });
         await node.PutJobAsync("now-behind", new { after = new { jobs = new[] { "now-broken" } }, labels, work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs?q=now-behind");
-        await page.UntilSaysAsync("team=now");
-        await page.MoveAsync("", "Next runs");
+        await page.WaitForTextAsync("team=now");
+        await page.NavigateInAppAsync("", "Next runs");
         await UntilOverviewHasFocusAsync();
         await page.ChooseLabelAsync("team=now");
-        await page.UntilSaysAsync("No jobs are failing");
+        await page.WaitForTextAsync("No jobs are failing");
         foreach (var job in new[] { "now-slow", "now-broken" }) (await node.Http.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode().Dispose();
 
         var problem = page.Page.Locator(".inbox > li");
         await Assertions.Expect(problem).ToContainTextAsync(["Blocks 1 job: now-behind"]);
         await Assertions.Expect(problem).ToContainTextAsync("the disk is full");
         await problem.Locator("h3 a").PressAsync("Enter");
-        await page.UntilAtAsync("executions/now-broken.*?label=team%3Dnow");
-        await page.Named(AriaRole.Link, "Dcron overview").ClickAsync();
+        await page.WaitForAddressAsync("executions/now-broken.*?label=team%3Dnow");
+        await page.FindByRole(AriaRole.Link, "Dcron overview").ClickAsync();
         await UntilOverviewHasFocusAsync();
 
-        await PressTwiceAsync("Kill now-slow", "Kill");
-        await page.UntilSaysAsync("No jobs are running");
-        await PressTwiceAsync("Silence: now-broken", "Create silence");
+        await PressAndConfirmAsync("Kill now-slow", "Kill");
+        await page.WaitForTextAsync("No jobs are running");
+        await PressAndConfirmAsync("Silence: now-broken", "Create silence");
         await Assertions.Expect(problem).ToContainTextAsync("Silenced until");
-        await page.Named(AriaRole.Button, "Acknowledge: now-broken").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Acknowledge: now-broken").PressAsync("Enter");
         await Assertions.Expect(problem).ToContainTextAsync("Acknowledged");
         await page.Page.Locator(".rail a[href=alerts]").ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).ToContainTextAsync("now-broken failed");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("import-orders");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Firing")).ToContainTextAsync("now-broken failed");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Firing")).Not.ToContainTextAsync("import-orders");
         await page.Page.GoBackAsync();
         await UntilOverviewHasFocusAsync();
         await File.WriteAllTextAsync(repaired, "");
-        await PressTwiceAsync("Rerun now-broken", "Rerun");
-        await page.UntilSaysAsync("No jobs are failing");
-        await page.UntilSaysAsync("Recovered since yesterday: now-broken");
+        await PressAndConfirmAsync("Rerun now-broken", "Rerun");
+        await page.WaitForTextAsync("No jobs are failing");
+        await page.WaitForTextAsync("Recovered since yesterday: now-broken");
         await Assertions.Expect(problem).ToHaveCountAsync(0);
 
-        await page.Named(AriaRole.Link, "Runs").ClickAsync();
+        await page.FindByRole(AriaRole.Link, "Runs").ClickAsync();
         await Assertions.Expect(page.Page.Locator(".run-table b")).ToHaveCountAsync(4);
         await Assertions.Expect(page.Page.Locator(".run-table tr", new PageLocatorOptions { HasText = "now-behind" }).First).ToContainTextAsync("Succeeded");
         foreach (var silence in (await node.GetAsync("/api/silences")).GetProperty("items").EnumerateArray())
@@ -57,9 +57,9 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         // A navigation focuses the heading a moment after the page appears, which would take the key press from a button.
         Task UntilOverviewHasFocusAsync() => Assertions.Expect(page.Page.Locator("h1:focus")).ToHaveTextAsync("Overview");
 
-        async Task PressTwiceAsync(string first, string second)
+        async Task PressAndConfirmAsync(string first, string second)
         {
-            await page.Named(AriaRole.Button, first).PressAsync("Enter");
+            await page.FindByRole(AriaRole.Button, first).PressAsync("Enter");
             var dialog = page.Page.GetByRole(AriaRole.Dialog);
             await dialog.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = second, Exact = true }).PressAsync("Enter");
             await Assertions.Expect(dialog).ToHaveCountAsync(0);
@@ -76,9 +76,9 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         var notice = page.Page.GetByText("All jobs with label pool=tape are paused: The tape is full");
         await Assertions.Expect(notice).ToBeVisibleAsync();
 
-        await page.GoAsync("jobs/now-held");
+        await page.LoadAsync("jobs/now-held");
         await Assertions.Expect(notice).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Resume").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Resume").ClickAsync();
 
         await Assertions.Expect(notice).ToBeHiddenAsync();
         await Assertions.Expect(page.Page.GetByText("Scheduled", new PageGetByTextOptions { Exact = true })).ToBeVisibleAsync();
@@ -92,14 +92,14 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
 
         // 14:07 UTC is 15:07 in the browser's time zone, Europe/Berlin.
-        await page.Named(AriaRole.Link, "15:00").ClickAsync();
-        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
-        var wide = await page.Named(AriaRole.Region, "Due").EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");
+        await page.FindByRole(AriaRole.Link, "15:00").ClickAsync();
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
+        var wide = await page.FindByRole(AriaRole.Region, "Due").EvaluateAsync<bool>("list => list.getBoundingClientRect().width > innerWidth / 2");
         Assert.True(wide, "The list stands in the narrow column.");
-        await page.ShootAsync("timeline-hour");
+        await page.TakeScreenshotAsync("timeline-hour");
 
-        await page.GoAsync("timeline?minute=2030-12-31T14:07Z");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
+        await page.LoadAsync("timeline?minute=2030-12-31T14:07Z");
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync();
         await page.Page.GetByText("Full hour").ClickAsync();
         await page.Page.GetByText("Full day").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync();
@@ -111,6 +111,6 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("timeline?day=tomorrow");
 
         await Assertions.Expect(page.Page.GetByText("'tomorrow' is not a valid date or time")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Named(AriaRole.Region, "Runs per minute")).ToBeVisibleAsync();
+        await Assertions.Expect(page.FindByRole(AriaRole.Region, "Runs per minute")).ToBeVisibleAsync();
     }
 }

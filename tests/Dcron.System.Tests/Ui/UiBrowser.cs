@@ -15,16 +15,16 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     ];
 
     // Prefer the headless shell, which renders the same pages without the cost of a window.
-    private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];
+    private static readonly string[] ExecutableNames = ["chromium-headless-shell", "chromium"];
 
     // Contexts are reused because they have cached the UI's files and compiled its scripts.
-    private readonly ConcurrentStack<IBrowserContext> unused = new();
+    private readonly ConcurrentStack<IBrowserContext> idleContexts = new();
 
     public static async Task<UiBrowser> StartAsync(params IEnumerable<string> arguments)
     {
         Assertions.SetDefaultExpectTimeout((float)Patience.TotalMilliseconds);
         var playwright = await Playwright.CreateAsync();
-        var how = new BrowserTypeLaunchOptions { ExecutablePath = Chromium(), Args = [.. Arguments, .. arguments] };
+        var how = new BrowserTypeLaunchOptions { ExecutablePath = FindChromium(), Args = [.. Arguments, .. arguments] };
         return new UiBrowser(playwright, await playwright.Chromium.LaunchAsync(how));
     }
 
@@ -32,7 +32,7 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     /// <param name="log">Returns the node's log, which is shown if the page reports an error.</param>
     public async Task<UiPage> OpenAsync(string node, Func<string> log, int width = 1440, bool dark = false)
     {
-        var context = unused.TryPop(out var used) ? used : await NewContextAsync(node);
+        var context = idleContexts.TryPop(out var used) ? used : await NewContextAsync(node);
         var page = await context.NewPageAsync();
         await page.SetViewportSizeAsync(width, width < 600 ? 844 : 900);
         await page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
@@ -60,11 +60,11 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     {
         foreach (var page in context.Pages.Skip(1).ToList()) await page.CloseAsync();
         await context.ClearCookiesAsync();
-        unused.Push(context);
+        idleContexts.Push(context);
     }
 
-    private static string Chromium() =>
-        Programs.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(each => Path.Combine(each, name)))
+    private static string FindChromium() =>
+        ExecutableNames.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(each => Path.Combine(each, name)))
             .FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("There is no chromium on the PATH; ./build.sh deps installs it.");
 }

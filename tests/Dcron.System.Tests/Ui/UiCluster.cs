@@ -3,7 +3,7 @@ using Dcron.SystemTests.EndToEnd;
 
 namespace Dcron.SystemTests.Ui;
 
-/// <summary>Three nodes loaded with <see cref="Estate"/>, and a browser.</summary>
+/// <summary>Three nodes loaded with <see cref="DemoData"/>, and a browser.</summary>
 public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 {
     private ThreeNodes? cluster;
@@ -25,7 +25,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
             [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
         var database = await postgres.CreateDatabaseAsync();
         cluster = await ThreeNodes.StartAsync(database, string.Join('\n', settings), processes: 0);
-        await Estate.RestoreAsync(cluster.Nodes[0], database, Directory.CreateDirectory(Path.Combine(cluster.Directory, "jobs")).FullName);
+        await DemoData.RestoreAsync(cluster.Nodes[0], database, Directory.CreateDirectory(Path.Combine(cluster.Directory, "jobs")).FullName);
         browser = await UiBrowser.StartAsync();
     }
 
@@ -36,7 +36,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     {
         var asked = node ?? Cluster.Nodes[0];
         var page = await browser!.OpenAsync(asked.Http.BaseAddress!.ToString(), () => asked.Log, width, dark);
-        await page.GoAsync(address);
+        await page.LoadAsync(address);
         return page;
     }
 

@@ -10,7 +10,7 @@ namespace Dcron.SystemTests.Ui;
 public sealed class UiPage : IAsyncDisposable
 {
     // Blazor logs this harmless error when an event such as blur arrives after a click has removed its element. It happens occasionally on a busy machine.
-    private const string OfAnElementThatIsGone = "There is no event handler associated with this event";
+    private const string StaleEventError = "There is no event handler associated with this event";
 
     /// <summary>Records mouse events, to diagnose a click that was lost because the page changed between press and release.</summary>
     internal const string RecordMouseEvents = """
@@ -32,25 +32,25 @@ public sealed class UiPage : IAsyncDisposable
     private readonly Uri node;
     private readonly Func<Task> close;
     private readonly Func<string> log;
-    private readonly List<string> complaints = [];
+    private readonly List<string> consoleErrors = [];
 
     internal UiPage(IPage page, Uri node, Func<string> log, Func<Task> close)
     {
         (Page, this.node, this.log, this.close) = (page, node, log, close);
         page.Console += (_, message) =>
         {
-            if (message.Type == "error") Note(message.Text);
+            if (message.Type == "error") AddConsoleError(message.Text);
         };
-        page.PageError += (_, error) => Note(error);
+        page.PageError += (_, error) => AddConsoleError(error);
     }
 
     public IPage Page { get; }
 
     /// <summary>Set by tests that disconnect the page from its node, which causes console errors.</summary>
-    public bool MayComplain { get; set; }
+    public bool AllowsConsoleErrors { get; set; }
 
     /// <summary>Records the frames that the node sends over circuits opened after this call.</summary>
-    public ConcurrentQueue<string> Record()
+    public ConcurrentQueue<string> RecordWebSocketFrames()
     {
         var sent = new ConcurrentQueue<string>();
         Page.WebSocket += (_, socket) => socket.FrameReceived += (_, frame) => sent.Enqueue(frame.Text ?? Encoding.UTF8.GetString(frame.Binary!));
@@ -58,24 +58,24 @@ public sealed class UiPage : IAsyncDisposable
     }
 
     /// <summary>Navigates within the circuit, as a link does, and waits for text that the previous page did not contain.</summary>
-    public async Task MoveAsync(string address, string text)
+    public async Task NavigateInAppAsync(string address, string text)
     {
         await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
-        await UntilSaysAsync(text);
+        await WaitForTextAsync(text);
     }
 
-    public Task UntilSaysAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text);
+    public Task WaitForTextAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text);
 
     public string UrlOf(string address) => new Uri(node, address).AbsoluteUri;
 
     /// <summary>Loads the page and waits until it is interactive.</summary>
-    public async Task GoAsync(string address)
+    public async Task LoadAsync(string address)
     {
         await Page.GotoAsync(UrlOf(address));
-        await UntilLiveAsync();
+        await WaitUntilInteractiveAsync();
     }
 
-    public async Task UntilLiveAsync()
+    public async Task WaitUntilInteractiveAsync()
     {
         try
         {
@@ -84,14 +84,14 @@ public sealed class UiPage : IAsyncDisposable
         catch (TimeoutException)
         {
             // A page that fails to open never reaches the test, which would dispose it.
-            await WriteEvidenceAsync();
+            await WriteDiagnosticsAsync();
             throw;
         }
     }
 
     /// <summary>Waits for the URL, and reports the page's text on failure. Playwright's WaitForURLAsync can miss a navigation that happens as the wait begins.</summary>
     /// <param name="address">Relative to the node's URL, without a leading slash. <c>*</c> matches any text.</param>
-    public async Task UntilAtAsync(string address)
+    public async Task WaitForAddressAsync(string address)
     {
         try
         {
@@ -107,11 +107,11 @@ public sealed class UiPage : IAsyncDisposable
     public async Task ReloadAsync()
     {
         await Page.EvaluateAsync("() => { delete document.documentElement.dataset.live; setTimeout(dcron.reload); }");
-        await UntilLiveAsync();
+        await WaitUntilInteractiveAsync();
     }
 
     /// <summary>The first element with this ARIA role and accessible name.</summary>
-    public ILocator Named(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
+    public ILocator FindByRole(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
 
     /// <summary>Selects the label filter in the header. An empty label selects all jobs.</summary>
     public async Task ChooseLabelAsync(string label)
@@ -126,14 +126,14 @@ public sealed class UiPage : IAsyncDisposable
     public Task OpenSectionsAsync() => Page.EvaluateAsync("document.querySelectorAll('details.section').forEach(section => section.open = true)");
 
     /// <summary>Fills the last field with this label and presses Enter.</summary>
-    public async Task EnterAsync(string label, string text)
+    public async Task FillAndSubmitAsync(string label, string text)
     {
         await Page.GetByLabel(label).Last.FillAsync(text);
         await Page.GetByLabel(label).Last.PressAsync("Enter");
     }
 
     /// <summary>Asserts that Tab reaches every clickable element. Exempt are charts, whose data is also shown elsewhere, and the year view, which uses the arrow keys.</summary>
-    public async Task AssertKeysReachAllAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
+    public async Task AssertKeyboardReachableAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
         () => {
           const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
           const stops = [...document.querySelectorAll('body *')].filter(e => e.tabIndex >= 0);
@@ -152,13 +152,13 @@ public sealed class UiPage : IAsyncDisposable
         await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
     }
 
-    public Task ShootAsync(string name, bool fullPage = false) => TakesScreenshots
+    public Task TakeScreenshotAsync(string name, bool fullPage = false) => TakesScreenshots
         ? Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), FullPage = fullPage })
         : Task.CompletedTask;
 
     /// <summary>Takes screenshots in both themes at desktop and phone sizes. Asserts that axe finds no violations, that focus is visible, and that the page does not scroll horizontally, even at 200 % zoom.</summary>
     /// <param name="isMainPage">If false, CI runs axe only in the light theme on a desktop, because each run takes a second.</param>
-    public async Task AssertEveryLookAsync(string name, bool isMainPage = false)
+    public async Task AssertAllLayoutsAsync(string name, bool isMainPage = false)
     {
         var checksDark = isMainPage || TakesScreenshots;
         foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
@@ -167,13 +167,13 @@ public sealed class UiPage : IAsyncDisposable
             if ((width, dark) is (390, false) or (1440, true) && !TakesScreenshots) continue;
             await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
             await UseThemeAsync(dark && checksDark);
-            if (width != 720) await ShootAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
-            var beyond = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
-            Assert.True(beyond <= 0, $"{Page.Url} is {beyond} px wider than a window of {width}.");
+            if (width != 720) await TakeScreenshotAsync($"{name}-{width}-{(dark ? "dark" : "light")}", fullPage: true);
+            var overflow = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
+            Assert.True(overflow <= 0, $"{Page.Url} is {overflow} px wider than a window of {width}.");
             if ((width, dark) is (1440, false) || ((width, dark) is (390, true) && checksDark)) await AssertAccessibleAsync();
         }
 
-        await AssertFocusIsSeenAsync();
+        await AssertFocusIsVisibleAsync();
     }
 
     /// <summary>Asserts that axe finds nothing. It checks only visible elements, so the error banners are shown first.</summary>
@@ -195,7 +195,7 @@ public sealed class UiPage : IAsyncDisposable
     }
 
     /// <summary>Asserts that keyboard focus is visible: an outline on each link and button, and a border on each field.</summary>
-    public async Task AssertFocusIsSeenAsync()
+    public async Task AssertFocusIsVisibleAsync()
     {
         // Suppress the dialog's focus trap. The node would move the focus back later, possibly while the test types into another field.
         await Page.EvaluateAsync("""
@@ -227,18 +227,18 @@ public sealed class UiPage : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await WriteEvidenceAsync();
+        await WriteDiagnosticsAsync();
         await close();
         string[] said;
-        lock (complaints) said = [.. complaints.Where(complaint => !complaint.Contains(OfAnElementThatIsGone, StringComparison.Ordinal))];
-        Assert.True(MayComplain || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");
+        lock (consoleErrors) said = [.. consoleErrors.Where(complaint => !complaint.Contains(StaleEventError, StringComparison.Ordinal))];
+        Assert.True(AllowsConsoleErrors || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");
     }
 
     // Playwright reports only what it waited for. The runner shows this output when the test fails.
-    private async Task WriteEvidenceAsync()
+    private async Task WriteDiagnosticsAsync()
     {
         if (TestContext.Current.TestOutputHelper is not { } output) return;
-        lock (complaints) output.WriteLine($"Console: {string.Join("\n", complaints)}");
+        lock (consoleErrors) output.WriteLine($"Console: {string.Join("\n", consoleErrors)}");
         try
         {
             output.WriteLine(await Page.EvaluateAsync<string>("`${location.href}\\n${mouseEvents.join('\\n')}\\n${document.body.innerText.slice(0, 2000)}`"));
@@ -249,8 +249,8 @@ public sealed class UiPage : IAsyncDisposable
         }
     }
 
-    private void Note(string complaint)
+    private void AddConsoleError(string error)
     {
-        lock (complaints) complaints.Add(complaint);
+        lock (consoleErrors) consoleErrors.Add(error);
     }
 }

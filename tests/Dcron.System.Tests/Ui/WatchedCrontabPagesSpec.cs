@@ -19,28 +19,28 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
 
         await group.GetByRole(AriaRole.Button).ClickAsync();
         await page.Page.Locator("tr.member").GetByRole(AriaRole.Link, new LocatorGetByRoleOptions { Name = "n2", Exact = true }).ClickAsync();
-        await page.UntilSaysAsync($"Defined by {file}:3 on n2");
+        await page.WaitForTextAsync($"Defined by {file}:3 on n2");
         await Assertions.Expect(page.Page.Locator("a[href$='/edit']")).ToHaveCountAsync(0);
         var job = page.Page.Url;
-        await page.Named(AriaRole.Button, "Run now").ClickAsync();
+        await page.FindByRole(AriaRole.Button, "Run now").ClickAsync();
         await ConfirmAsync(page, "Run");
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Log)).ToContainTextAsync("swept");
-        await page.MoveAsync("jobs?q=sweep-sessions", "1 failed");
-        await page.MoveAsync($"{job}/edit", "cannot be edited");
-        await page.MoveAsync(job, "Run now");
-        await page.Named(AriaRole.Button, "Pause").ClickAsync();
+        await page.NavigateInAppAsync("jobs?q=sweep-sessions", "1 failed");
+        await page.NavigateInAppAsync($"{job}/edit", "cannot be edited");
+        await page.NavigateInAppAsync(job, "Run now");
+        await page.FindByRole(AriaRole.Button, "Pause").ClickAsync();
         await ConfirmAsync(page, "Pause");
         await ConfirmAsync(page, "Done");
-        await page.UntilSaysAsync("Scheduled runs are paused");
+        await page.WaitForTextAsync("Scheduled runs are paused");
 
-        await page.MoveAsync("jobs?q=sweep-sessions", "1 paused");
+        await page.NavigateInAppAsync("jobs?q=sweep-sessions", "1 paused");
         await group.GetByRole(AriaRole.Button).ClickAsync();
         await Assertions.Expect(page.Page.Locator("tr.member")).ToHaveCountAsync(3);
-        await page.AssertEveryLookAsync("watched-jobs");
+        await page.AssertAllLayoutsAsync("watched-jobs");
 
-        await page.MoveAsync("nodes", $"On n1, n2, n3: {file}:4");
-        await page.MoveAsync("", "Next runs");
-        await page.UntilSaysAsync($"{file}:4");
+        await page.NavigateInAppAsync("nodes", $"On n1, n2, n3: {file}:4");
+        await page.NavigateInAppAsync("", "Next runs");
+        await page.WaitForTextAsync($"{file}:4");
     }
 
     public void Dispose() => File.Delete(file);

@@ -10,7 +10,7 @@ public sealed record Command(string Program, params string[] Arguments)
     /// <summary>Overrides of the test process's environment. A null value removes the variable.</summary>
     public Dictionary<string, string?> Variables { get; init; } = [];
 
-    public TimeSpan Patience { get; init; } = Until.Patience;
+    public TimeSpan ExitTimeout { get; init; } = Until.Patience;
 
     public RunningCommand Start()
     {
@@ -26,10 +26,10 @@ public sealed record Command(string Program, params string[] Arguments)
         return new RunningCommand(this, Process.Start(start)!);
     }
 
-    public async Task<Ended> RunAsync()
+    public async Task<ProcessResult> RunAsync()
     {
         await using var running = Start();
-        return await running.EndAsync();
+        return await running.WaitForExitAsync();
     }
 
     /// <summary>Runs the command and asserts that it exits with 0.</summary>
@@ -37,14 +37,14 @@ public sealed record Command(string Program, params string[] Arguments)
     public async Task<string> OutputAsync()
     {
         var ended = await RunAsync();
-        Assert.True(ended.ExitCode == 0, $"{this} ended with {ended.ExitCode}:\n{ended.Said}");
+        Assert.True(ended.ExitCode == 0, $"{this} ended with {ended.ExitCode}:\n{ended.CombinedOutput}");
         return ended.Output;
     }
 
     public override string ToString() => string.Join(' ', Arguments.Prepend(Program));
 }
 
-public sealed record Ended(int ExitCode, string Output, string Errors)
+public sealed record ProcessResult(int ExitCode, string Output, string Errors)
 {
-    public string Said => Output + Errors;
+    public string CombinedOutput => Output + Errors;
 }

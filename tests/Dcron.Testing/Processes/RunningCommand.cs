@@ -9,13 +9,13 @@ public sealed class RunningCommand : INodeRun
     private readonly ConcurrentQueue<(bool IsError, string Text)> lines = new();
     private readonly Command command;
     private readonly Process process;
-    private readonly Task read;
+    private readonly Task outputReaders;
 
     public RunningCommand(Command command, Process process)
     {
         (this.command, this.process) = (command, process);
         process.StandardInput.Close();
-        read = Task.WhenAll(ReadAsync(process.StandardOutput, isError: false), ReadAsync(process.StandardError, isError: true));
+        outputReaders = Task.WhenAll(ReadAsync(process.StandardOutput, isError: false), ReadAsync(process.StandardError, isError: true));
     }
 
     public int Id => process.Id;
@@ -25,16 +25,16 @@ public sealed class RunningCommand : INodeRun
     public int ExitCode => process.ExitCode;
 
     /// <summary>Standard output and error so far, in the order of their arrival.</summary>
-    public string Said => string.Concat(lines.Select(line => line.Text));
+    public string CombinedOutput => string.Concat(lines.Select(line => line.Text));
 
     /// <summary>Standard output so far.</summary>
-    public string Out => TextOf(isError: false);
+    public string Out => GetText(isError: false);
 
     /// <summary>Waits until the process prints the text, and fails as soon as its output ends without it.</summary>
-    public async Task SaysAsync(string text)
+    public async Task WaitForOutputAsync(string text)
     {
-        await Until.SeenAsync($"'{text}' from {command}", () => Task.FromResult(Said), said => read.IsCompleted || Has(said));
-        Assert.True(Has(Said), $"{command} ended before it said '{text}':\n{Said}");
+        await Until.SeenAsync($"'{text}' from {command}", () => Task.FromResult(CombinedOutput), said => outputReaders.IsCompleted || Has(said));
+        Assert.True(Has(CombinedOutput), $"{command} ended before it said '{text}':\n{CombinedOutput}");
 
         bool Has(string said) => said.Contains(text, StringComparison.Ordinal);
     }
@@ -43,31 +43,31 @@ public sealed class RunningCommand : INodeRun
     public Task SignalAsync(string signal) => new Command("sh", "-c", $"kill -{signal} {Id}").RunAsync();
 
     /// <summary>Sends a signal and waits for the process to exit.</summary>
-    public async Task<Ended> StopAsync(string signal = "TERM", TimeSpan? within = null)
+    public async Task<ProcessResult> StopAsync(string signal = "TERM", TimeSpan? within = null)
     {
         await SignalAsync(signal);
-        return await EndAsync(within);
+        return await WaitForExitAsync(within);
     }
 
     /// <summary>Kills this process but not its children, as a crash would.</summary>
-    public Task<Ended> KillAsync()
+    public Task<ProcessResult> KillAsync()
     {
         process.Kill();
-        return EndAsync();
+        return WaitForExitAsync();
     }
 
     /// <summary>Waits for the exit and for the end of the output, which a leftover child process may hold open.</summary>
-    public async Task<Ended> EndAsync(TimeSpan? within = null)
+    public async Task<ProcessResult> WaitForExitAsync(TimeSpan? within = null)
     {
         try
         {
-            await Task.WhenAll(process.WaitForExitAsync(), read).WaitAsync(within ?? command.Patience, TimeProvider.System);
+            await Task.WhenAll(process.WaitForExitAsync(), outputReaders).WaitAsync(within ?? command.ExitTimeout, TimeProvider.System);
         }
         catch (TimeoutException e)
         {
-            throw new TimeoutException($"{command} did not end:\n{Said}", e);
+            throw new TimeoutException($"{command} did not end:\n{CombinedOutput}", e);
         }
-        return new Ended(process.ExitCode, TextOf(isError: false), TextOf(isError: true));
+        return new ProcessResult(process.ExitCode, GetText(isError: false), GetText(isError: true));
     }
 
     public async ValueTask DisposeAsync()
@@ -77,7 +77,7 @@ public sealed class RunningCommand : INodeRun
         process.Dispose();
     }
 
-    private string TextOf(bool isError) => string.Concat(lines.Where(line => line.IsError == isError).Select(line => line.Text));
+    private string GetText(bool isError) => string.Concat(lines.Where(line => line.IsError == isError).Select(line => line.Text));
 
     private async Task ReadAsync(StreamReader stream, bool isError)
     {

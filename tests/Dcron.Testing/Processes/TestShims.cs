@@ -10,14 +10,14 @@ public sealed class TestShims : IAsyncDisposable
     public string Value { get; } = $"{Guid.NewGuid():n}";
 
     /// <summary>The process IDs of the running shims.</summary>
-    public IReadOnlyList<int> Running => Visit(_ => { });
+    public IReadOnlyList<int> Running => ForEachShim(_ => { });
 
     public Task UntilNoneAsync() => Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);
 
     public async ValueTask DisposeAsync() =>
-        await Until.TrueAsync("all shims are killed", () => Visit(shim => shim.Kill(entireProcessTree: true)).Count == 0);
+        await Until.TrueAsync("all shims are killed", () => ForEachShim(shim => shim.Kill(entireProcessTree: true)).Count == 0);
 
-    private List<int> Visit(Action<Process> action)
+    private List<int> ForEachShim(Action<Process> action)
     {
         var found = new List<int>();
         foreach (var shim in OperatingSystem.IsLinux() ? Process.GetProcessesByName("dcron-shim") : [])

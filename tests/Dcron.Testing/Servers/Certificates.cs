@@ -11,14 +11,14 @@ public sealed class Certificates : IDisposable
     {
     }
 
-    public string Ca => InFolder("ca.pem");
-    public string ServerCertificate => InFolder("server.pem");
-    public string ServerKey => InFolder("server.key");
+    public string Ca => PathOf("ca.pem");
+    public string ServerCertificate => PathOf("server.pem");
+    public string ServerKey => PathOf("server.key");
 
-    public static async Task<Certificates> MakeAsync()
+    public static async Task<Certificates> CreateAsync()
     {
         var made = new Certificates();
-        var names = made.InFolder("names");
+        var names = made.PathOf("names");
         await File.WriteAllTextAsync(names, "subjectAltName=IP:127.0.0.1\nextendedKeyUsage=serverAuth,clientAuth\n");
         await made.OpensslAsync("req", "-x509", "-newkey", "rsa:2048", "-nodes", "-days", "2", "-subj", "/CN=test authority", "-keyout", "ca.key", "-out", "ca.pem");
         await made.OpensslAsync("req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=127.0.0.1", "-keyout", "server.key", "-out", "server.csr");
@@ -27,21 +27,21 @@ public sealed class Certificates : IDisposable
     }
 
     /// <summary>Creates a client certificate signed by an intermediate CA. The certificate file contains both.</summary>
-    public async Task<(string Certificate, string Key)> MakeClientAsync()
+    public async Task<(string Certificate, string Key)> CreateClientCertificateAsync()
     {
-        await File.WriteAllTextAsync(InFolder("may-sign"), "basicConstraints=critical,CA:TRUE\n");
-        await File.WriteAllTextAsync(InFolder("client-names"), "extendedKeyUsage=clientAuth\n");
+        await File.WriteAllTextAsync(PathOf("may-sign"), "basicConstraints=critical,CA:TRUE\n");
+        await File.WriteAllTextAsync(PathOf("client-names"), "extendedKeyUsage=clientAuth\n");
         await OpensslAsync("req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=test intermediate", "-keyout", "between.key", "-out", "between.csr");
         await OpensslAsync("x509", "-req", "-in", "between.csr", "-CA", "ca.pem", "-CAkey", "ca.key", "-CAcreateserial", "-days", "2", "-extfile", "may-sign", "-out", "between.pem");
         await OpensslAsync("req", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=client", "-keyout", "client.key", "-out", "client.csr");
         await OpensslAsync("x509", "-req", "-in", "client.csr", "-CA", "between.pem", "-CAkey", "between.key", "-CAcreateserial", "-days", "2", "-extfile", "client-names", "-out", "client.pem");
-        await File.AppendAllTextAsync(InFolder("client.pem"), await File.ReadAllTextAsync(InFolder("between.pem")));
-        return (InFolder("client.pem"), InFolder("client.key"));
+        await File.AppendAllTextAsync(PathOf("client.pem"), await File.ReadAllTextAsync(PathOf("between.pem")));
+        return (PathOf("client.pem"), PathOf("client.key"));
     }
 
     public void Dispose() => folder.Delete(recursive: true);
 
-    private string InFolder(string file) => Path.Combine(folder.FullName, file);
+    private string PathOf(string file) => Path.Combine(folder.FullName, file);
 
     private async Task OpensslAsync(params string[] arguments)
     {

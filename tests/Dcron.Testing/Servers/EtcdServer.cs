@@ -7,9 +7,9 @@ namespace Dcron.Testing.Servers;
 /// <summary>One etcd process on loopback, with its data in a temporary directory. It can be killed, frozen and restarted.</summary>
 public sealed partial class EtcdServer : IAsyncDisposable
 {
-    private const int Kill9 = 9;
-    private const int Continue = 18;
-    private const int Stop = 19;
+    private const int SigKill = 9;
+    private const int SigCont = 18;
+    private const int SigStop = 19;
 
     private readonly EtcdOptions options;
     private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("etcd-test-");
@@ -36,7 +36,7 @@ public sealed partial class EtcdServer : IAsyncDisposable
     {
         var server = new EtcdServer("m1", options ?? new EtcdOptions());
         server.Launch(server.Peer);
-        await server.ReadyAsync();
+        await server.UntilReadyAsync();
         return server;
     }
 
@@ -63,33 +63,33 @@ public sealed partial class EtcdServer : IAsyncDisposable
     }
 
     /// <summary>Waits until a read succeeds, which requires a leader.</summary>
-    public async Task ReadyAsync()
+    public async Task UntilReadyAsync()
     {
         using var probe = new Probe(Endpoint, options.Tls);
-        using var patience = new CancellationTokenSource(Until.Patience, TimeProvider.System);
-        while (!await probe.AnswersAsync(patience.Token))
+        using var timeout = new CancellationTokenSource(Until.Patience, TimeProvider.System);
+        while (!await probe.IsServingAsync(timeout.Token))
         {
-            if (process!.HasExited || patience.IsCancellationRequested) throw new InvalidOperationException($"etcd {Name} does not serve:\n{log}");
+            if (process!.HasExited || timeout.IsCancellationRequested) throw new InvalidOperationException($"etcd {Name} does not serve:\n{log}");
         }
     }
 
     /// <summary>Sends SIGKILL and waits for the exit.</summary>
     public async Task KillAsync()
     {
-        Signal(Kill9);
+        Signal(SigKill);
         await process!.WaitForExitAsync();
     }
 
     /// <summary>Sends SIGSTOP, so connections stay open but get no response.</summary>
     public void Freeze()
     {
-        Signal(Stop);
+        Signal(SigStop);
         // On a busy machine, some threads keep running briefly and may still respond.
         SpinWait.SpinUntil(IsStopped);
     }
 
     /// <summary>Sends SIGCONT.</summary>
-    public void Thaw() => Signal(Continue);
+    public void Thaw() => Signal(SigCont);
 
     public async ValueTask DisposeAsync()
     {

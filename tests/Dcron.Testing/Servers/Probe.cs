@@ -9,7 +9,7 @@ namespace Dcron.Testing.Servers;
 /// <summary>A raw gRPC client for one etcd server, independent of the plugin under test.</summary>
 public sealed class Probe : IDisposable
 {
-    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);
     private readonly GrpcChannel channel;
 
     public Probe(string endpoint, Certificates? tls = null)
@@ -37,7 +37,7 @@ public sealed class Probe : IDisposable
     }
 
     /// <summary>Returns whether a read succeeds, after a short delay if it fails.</summary>
-    public async Task<bool> AnswersAsync(CancellationToken stop)
+    public async Task<bool> IsServingAsync(CancellationToken stop)
     {
         try
         {
@@ -52,7 +52,7 @@ public sealed class Probe : IDisposable
         }
         catch (RpcException)
         {
-            await Task.Delay(Pause, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(RetryDelay, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             return false;
         }
     }

@@ -23,6 +23,6 @@ public sealed class PageRightsSpec
         from component in Components
         from taken in component.GetProperties(BindingFlags.Instance | BindingFlags.Public | BindingFlags.NonPublic)
         where taken.GetCustomAttribute<InjectAttribute>() is { } inject
-            && (inject.Key is not null || taken.PropertyType.Name is "JobProjection" or "UpdateRing" or "LogRing" or "Sights" or "IServiceProvider")
+            && (inject.Key is not null || taken.PropertyType.Name is "JobProjection" or "UpdateRing" or "LogRing" or "CallerViews" or "IServiceProvider")
         select $"{component.Name}.{taken.Name}");
 }

@@ -8,7 +8,7 @@ namespace Dcron.Ui.Tests.Calendars;
 
 public sealed class CalendarDraftSpec
 {
-    private readonly CalendarDefinition whole;
+    private readonly CalendarDefinition fullCalendar;
 
     public CalendarDraftSpec()
     {
@@ -18,19 +18,19 @@ public sealed class CalendarDraftSpec
              "blackout": true, "appliesTo": {"labels": {"team": "a=b"}}}
             """);
         Assert.True(CalendarDocument.TryRead(document, null, out var read, out _));
-        whole = read;
+        fullCalendar = read;
     }
 
     [Fact]
     public void Round_trips_a_calendar_through_browser_storage() =>
-        Assert.Equal(whole, JsonSerializer.Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.Of(whole)))!.Read(whole.Name, out _));
+        Assert.Equal(fullCalendar, JsonSerializer.Deserialize<CalendarDraft>(JsonSerializer.Serialize(CalendarDraft.From(fullCalendar)))!.ToDefinition(fullCalendar.Name, out _));
 
     [Theory]
     [InlineData("billing")]
     [InlineData("team=a\nteam=b")]
     public void Rejects_a_blackout_with_malformed_or_duplicate_labels(string labels)
     {
-        Assert.Null(new CalendarDraft { IsBlackout = true, Labels = labels }.Read(whole.Name, out var problems));
+        Assert.Null(new CalendarDraft { IsBlackout = true, Labels = labels }.ToDefinition(fullCalendar.Name, out var problems));
         Assert.Equal("appliesTo", Assert.Single(problems).Field);
     }
 
@@ -41,6 +41,6 @@ public sealed class CalendarDraftSpec
 
         Assert.Equal(
             "recurring single - partly - recurring partly partly",
-            string.Join(' ', week.Select(day => YearView.Mark(whole, day, TimeZones.Find("Europe/Berlin")!).Kind ?? "-")));
+            string.Join(' ', week.Select(day => YearView.DescribeDay(fullCalendar, day, TimeZones.Find("Europe/Berlin")!).Kind ?? "-")));
     }
 }

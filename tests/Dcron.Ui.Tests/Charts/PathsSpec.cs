@@ -25,7 +25,7 @@ public sealed class PathsSpec
         Assert.Equal(1_000, BarPaths.Max(steps));
         Assert.Equal(
             [("bad", "M1.12 0h.76v0.6h-.76z"), ("ok", "M1.12 0.6h.76v99.4h-.76z")],
-            BarPaths.Of(steps, 1_000).Take(2));
+            BarPaths.Build(steps, 1_000).Take(2));
     }
 
     [Fact]
@@ -37,12 +37,12 @@ public sealed class PathsSpec
     [InlineData(100, 1000, 4)]
     [InlineData(1000, 1000, 5)]
     [InlineData(1, 4, 3)]
-    public void Cell_shading_is_logarithmic(int count, int most, int depth) => Assert.Equal(depth, HeatPaths.Depth(count, most));
+    public void Cell_shading_is_logarithmic(int count, int most, int depth) => Assert.Equal(depth, HeatPaths.GetShade(count, most));
 
     [Fact]
     public void Cells_are_red_in_proportion_to_failed_runs()
     {
-        var paths = HeatPaths.Of([Step(0, 0, (Outcome.Succeeded, 3), (Outcome.Failed, 1)), Step(1, 0, (Outcome.Lost, 1))]).ToDictionary(p => p.Kind, p => p.Path);
+        var paths = HeatPaths.Build([Step(0, 0, (Outcome.Succeeded, 3), (Outcome.Failed, 1)), Step(1, 0, (Outcome.Lost, 1))]).ToDictionary(p => p.Kind, p => p.Path);
 
         Assert.Equal("M0.06 0.08h.88v0.63h-.88z", paths["ran d5"]);
         Assert.Equal("M0.06 0.71h.88v0.21h-.88zM1.06 0.08h.88v0.84h-.88z", paths["bad"]);
@@ -55,11 +55,11 @@ public sealed class PathsSpec
         var steps = new[] { Step(0, 1, (Outcome.Succeeded, 2)), Step(1, 2, (Outcome.Succeeded, 3), (Outcome.Lost, 1)), Step(2, 4) };
         steps[1] = steps[1] with { Past = steps[1].Past with { Lateness = late } };
 
-        var joined = steps.Joined(2);
+        var joined = steps.MergeEvery(2);
 
         Assert.Equal([(Noon, 3, 6), (Noon.AddMinutes(2), 4, 0)], joined.Select(s => (s.From, s.Planned, s.Past.Total)));
         Assert.Equal(late, joined[0].Past.Lateness);
-        Assert.Equal("5 succeeded, 1 lost, 3 planned", StepWords.Counts(joined[0]));
+        Assert.Equal("5 succeeded, 1 lost, 3 planned", StepWords.DescribeCounts(joined[0]));
     }
 
     private static TimelineStep Step(int minute, int planned, params (Outcome Outcome, int Count)[] outcomes) =>

@@ -19,24 +19,24 @@ public sealed class TimeWindowSpec
     [Fact]
     public void Defaults_to_today_in_the_viewer_time_zone()
     {
-        var today = TimeWindow.Of(null, null, null, Now, Berlin)!;
+        var today = TimeWindow.Parse(null, null, null, Now, Berlin)!;
 
         Assert.Equal("Wednesday 25 November 2026", today.Title(Berlin));
         Assert.Equal((Now.AddMinutes(-30), Now.AddHours(23.5)), (today.From, today.To));
-        Assert.Null(today.Wider(Berlin));
+        Assert.Null(today.ZoomOutAddress(Berlin));
     }
 
     [Theory]
     [InlineData("2026-03-29", 23)]
     [InlineData("2026-10-25", 25)]
     [InlineData("2026-10-26", 24)]
-    public void Day_length_follows_DST_changes(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Of(day, null, null, Now, Berlin)!.Length);
+    public void Day_length_follows_DST_changes(string day, int hours) => Assert.Equal(TimeSpan.FromHours(hours), TimeWindow.Parse(day, null, null, Now, Berlin)!.Length);
 
     [Fact]
     public void A_day_starts_at_one_when_DST_skips_midnight()
     {
         var beirut = new Viewer("system", Dark: false, "Asia/Beirut");
-        var day = TimeWindow.Of("2026-03-29", null, null, Now, beirut)!;
+        var day = TimeWindow.Parse("2026-03-29", null, null, Now, beirut)!;
 
         Assert.Equal("01:00", Times.Clock(day.From, beirut));
         Assert.Equal(TimeSpan.FromHours(23), day.Length);
@@ -45,38 +45,38 @@ public sealed class TimeWindowSpec
     [Fact]
     public void Links_to_adjacent_narrower_and_wider_windows()
     {
-        var day = TimeWindow.Of("2026-11-24", null, null, Now, Berlin)!;
-        Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.Before, day.After));
+        var day = TimeWindow.Parse("2026-11-24", null, null, Now, Berlin)!;
+        Assert.Equal(("timeline?day=2026-11-23", "timeline?day=2026-11-25"), (day.PreviousAddress, day.NextAddress));
 
-        var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
-        Assert.Equal(("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"), (hour.Before, hour.After, hour.Wider(Berlin)));
+        var hour = TimeWindow.Parse(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
+        Assert.Equal(("timeline?hour=2026-11-24T13:00Z", "timeline?hour=2026-11-24T15:00Z", "timeline?day=2026-11-24"), (hour.PreviousAddress, hour.NextAddress, hour.ZoomOutAddress(Berlin)));
         Assert.Equal("timeline?minute=2026-11-24T14:05Z", TimeWindow.StepAddress(hour.From.AddMinutes(5), hour.Step, Berlin));
         Assert.Equal("Tue 24 Nov 2026, 15:00 to 16:00", hour.Title(Berlin));
 
-        var minute = TimeWindow.Of(null, null, "2026-11-24T14:05Z", Now, Berlin)!;
-        Assert.Equal(("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address), (minute.Before, minute.Wider(Berlin), TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)));
+        var minute = TimeWindow.Parse(null, null, "2026-11-24T14:05Z", Now, Berlin)!;
+        Assert.Equal(("timeline?minute=2026-11-24T14:04Z", "timeline?hour=2026-11-24T14:00Z", minute.Address), (minute.PreviousAddress, minute.ZoomOutAddress(Berlin), TimeWindow.StepAddress(minute.From.AddSeconds(7), minute.Step, Berlin)));
     }
 
     [Fact]
     public void Aligns_hours_in_a_zone_with_a_half_hour_offset()
     {
         var kolkata = Berlin with { Zone = "Asia/Kolkata" };
-        var day = TimeWindow.Of("2026-11-24", null, null, Now, kolkata)!;
+        var day = TimeWindow.Parse("2026-11-24", null, null, Now, kolkata)!;
 
         Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.StepAddress(day.From.AddHours(14).AddMinutes(45), TimeSpan.FromMinutes(15), kolkata));
-        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.Of(null, null, "2026-11-24T09:05Z", Now, kolkata)!.Wider(kolkata));
+        Assert.Equal("timeline?hour=2026-11-24T08:30Z", TimeWindow.Parse(null, null, "2026-11-24T09:05Z", Now, kolkata)!.ZoomOutAddress(kolkata));
     }
 
     [Fact]
     public void Lists_running_executions_that_were_due_in_the_window()
     {
-        var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
-        var picture = JobReadModel.Of(
+        var hour = TimeWindow.Parse(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
+        var readModel = JobReadModel.Create(
             [Running("before", -1), Running("first", 0), Running("last", 3599), Running("after", 3600)],
             1, complete: true, staleSince: null, Running("deleted", 60).Open);
 
-        Assert.Equal(["last", "deleted", "first"], hour.RunningIn(picture, null).Select(r => r.Id.Job.Value));
-        foreach (var job in (string[])["first", "deleted"]) Assert.Equal([job], hour.RunningIn(picture, JobId.Of(job)).Select(r => r.Id.Job.Value));
+        Assert.Equal(["last", "deleted", "first"], hour.GetRunningExecutions(readModel, null).Select(r => r.Id.Job.Value));
+        foreach (var job in (string[])["first", "deleted"]) Assert.Equal([job], hour.GetRunningExecutions(readModel, JobId.Of(job)).Select(r => r.Id.Job.Value));
 
         JobView Running(string name, int second)
         {
@@ -94,5 +94,5 @@ public sealed class TimeWindowSpec
     [InlineData("0001-01-01", null, null)]
     [InlineData(null, "2026-11-24T14:00", null)]
     [InlineData(null, null, "")]
-    public void Rejects_an_invalid_date_or_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Of(day, hour, minute, Now, Berlin));
+    public void Rejects_an_invalid_date_or_time(string? day, string? hour, string? minute) => Assert.Null(TimeWindow.Parse(day, hour, minute, Now, Berlin));
 }

@@ -10,7 +10,7 @@ public sealed class DocumentChangesSpec
     [Fact]
     public void Names_each_field_that_differs()
     {
-        var changes = DocumentChanges.Between(Read(Before), Read("""{"name":"a","schedule":"0 4 * * *","work":{"kind":"shell","command":"x","user":"ada"}}"""));
+        var changes = DocumentChanges.Between(Parse(Before), Parse("""{"name":"a","schedule":"0 4 * * *","work":{"kind":"shell","command":"x","user":"ada"}}"""));
 
         Assert.Equal(["schedule", "work.user", "retry"], changes.Select(c => c.Field));
         Assert.Equal("0 4 * * *", changes[0].After!.GetValue<string>());
@@ -21,8 +21,8 @@ public sealed class DocumentChangesSpec
     [Fact]
     public void Applies_changes_on_top_of_a_concurrent_edit()
     {
-        var mine = DocumentChanges.Between(Read(Before), Read(Before.Replace("\"x\"", "\"y\"", StringComparison.Ordinal).Replace(",\"retry\":{\"attempts\":3}", "", StringComparison.Ordinal)));
-        var theirs = Read(Before.Replace("0 3", "0 5", StringComparison.Ordinal));
+        var mine = DocumentChanges.Between(Parse(Before), Parse(Before.Replace("\"x\"", "\"y\"", StringComparison.Ordinal).Replace(",\"retry\":{\"attempts\":3}", "", StringComparison.Ordinal)));
+        var theirs = Parse(Before.Replace("0 3", "0 5", StringComparison.Ordinal));
 
         var both = DocumentChanges.Apply(theirs, mine);
 
@@ -30,7 +30,7 @@ public sealed class DocumentChangesSpec
     }
 
     [Fact]
-    public void Equal_documents_have_no_changes() => Assert.Empty(DocumentChanges.Between(Read(Before), Read(Before)));
+    public void Equal_documents_have_no_changes() => Assert.Empty(DocumentChanges.Between(Parse(Before), Parse(Before)));
 
-    private static JsonObject Read(string json) => (JsonObject)JsonNode.Parse(json)!;
+    private static JsonObject Parse(string json) => (JsonObject)JsonNode.Parse(json)!;
 }

@@ -17,17 +17,17 @@ public sealed class DraftFieldSpec
     [InlineData("blur")]
     public async Task A_render_does_not_discard_pending_input(string then)
     {
-        var draft = await TypeAsync<DraftField>((field, text) => field.Type(text), "10m", then, new() { ["Path"] = "timeout", ["Label"] = "Timeout" });
+        var draft = await TypeAsync<DraftField>((field, text) => field.HandleInput(text), "10m", then, new() { ["Path"] = "timeout", ["Label"] = "Timeout" });
         Assert.Equal("10m", draft.Text("timeout"));
 
-        draft = await TypeAsync<CrontabLine>((field, text) => field.Type(text), "5 4 * * * backup", then, []);
+        draft = await TypeAsync<CrontabLine>((field, text) => field.HandleInput(text), "5 4 * * * backup", then, []);
         Assert.Equal("5 4 * * *", draft.Text("schedule"));
     }
 
     private static async Task<JobDraft> TypeAsync<TField>(Action<TField, string> type, string text, string then, Dictionary<string, object?> given)
         where TField : IComponent, new()
     {
-        var (draft, components) = (new JobDraft(new JsonObject(), null), new Components(new TField()));
+        var (draft, components) = (new JobDraft(new JsonObject(), null), new StubActivator(new TField()));
         given["Draft"] = draft;
         await using var services = new ServiceCollection().AddSingleton<IComponentActivator>(components)
             .AddSingleton<NavigationManager, NoNavigation>().BuildServiceProvider();
@@ -43,7 +43,7 @@ public sealed class DraftFieldSpec
             await components.Field.SetParametersAsync(parameters);
 
             // MudTextField has reset its text: it raises no ValueChanged, and reports an empty text.
-            if (then == "save") draft.Finish();
+            if (then == "save") draft.FlushPendingWrites();
             else if (then == "debounce") await input.Get<EventCallback<string>>("OnDebounceIntervalElapsed").InvokeAsync("");
             else await input.Get<EventCallback<FocusEventArgs>>("OnBlur").InvokeAsync(new FocusEventArgs());
         });
@@ -53,7 +53,7 @@ public sealed class DraftFieldSpec
 
     private sealed class NoNavigation : NavigationManager;
 
-    private sealed class Components(IComponent subject) : IComponentActivator
+    private sealed class StubActivator(IComponent subject) : IComponentActivator
     {
         public IComponent Field => subject;
 

@@ -36,25 +36,25 @@ public sealed class JobDraftSpec
     {
         var draft = JobDraft.New();
 
-        draft.Write(Backup + "retry: {attempts: 3}\nlabels: {team: ops, on: 1}\n");
+        draft.SetYaml(Backup + "retry: {attempts: 3}\nlabels: {team: ops, on: 1}\n");
 
         Assert.Equal("backup.sh", draft.Text("work.command"));
         Assert.Equal("3", draft.Text("retry.attempts"));
         Assert.Equal([new("team", "ops"), new("on", "1")], draft.Pairs("labels"));
-        Assert.Equal("must be a string, not a number", draft.ProblemOf("labels")!.Message);
+        Assert.Equal("must be a string, not a number", draft.FindProblem("labels")!.Message);
     }
 
     [Fact]
     public void Preserves_fields_that_the_form_does_not_show()
     {
         var draft = JobDraft.New();
-        draft.Write(Backup + "retry:\n  attempts: 3\n  jitter: 0.5\nsomething: new\n");
+        draft.SetYaml(Backup + "retry:\n  attempts: 3\n  jitter: 0.5\nsomething: new\n");
 
         draft.SetNumber("retry.attempts", "");
         draft.Set("description", "Nightly");
 
         Assert.Equal("name: backup\ndescription: Nightly\nschedule: 0 3 * * *\nwork:\n  kind: shell\n  command: backup.sh\nretry:\n  jitter: 0.5\nsomething: new\n", draft.Yaml);
-        Assert.Contains("is not a known field", draft.ProblemOf("something")!.Message, StringComparison.Ordinal);
+        Assert.Contains("is not a known field", draft.FindProblem("something")!.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -63,7 +63,7 @@ public sealed class JobDraftSpec
     public void Keeps_a_field_that_is_only_edited_as_YAML(string field)
     {
         var draft = JobDraft.New();
-        draft.Write(Backup + field);
+        draft.SetYaml(Backup + field);
 
         draft.Set("description", "Nightly");
 
@@ -74,7 +74,7 @@ public sealed class JobDraftSpec
     public void Removes_an_object_when_its_last_field_is_cleared()
     {
         var draft = JobDraft.New();
-        draft.Write(Backup);
+        draft.SetYaml(Backup);
 
         draft.SetNumber("retry.attempts", "3");
         draft.SetNumber("retry.attempts", "");
@@ -86,23 +86,23 @@ public sealed class JobDraftSpec
     public void Remains_a_dependent_job_while_its_upstream_list_is_empty()
     {
         var draft = JobDraft.New();
-        draft.Write("name: load\nafter: {jobs: [extract], on: failure}\n");
+        draft.SetYaml("name: load\nafter: {jobs: [extract], on: failure}\n");
 
         draft.Set("after.jobs", (IReadOnlyList<string>)[]);
         draft.Set("after.on", "");
 
         Assert.True(draft.Has("after"));
-        Assert.NotNull(draft.ProblemOf("after"));
+        Assert.NotNull(draft.FindProblem("after"));
     }
 
     [Fact]
     public void Form_edits_do_not_overwrite_incomplete_YAML()
     {
         var draft = JobDraft.New();
-        draft.Write("name: [");
+        draft.SetYaml("name: [");
 
         draft.Set("description", "Nightly");
-        draft.Take(new JsonObject { ["after"] = new JsonObject() });
+        draft.SetMembers(new JsonObject { ["after"] = new JsonObject() });
 
         Assert.Equal("name: [", draft.Yaml);
     }
@@ -111,12 +111,12 @@ public sealed class JobDraftSpec
     public void Finish_applies_only_the_latest_pending_input()
     {
         var draft = JobDraft.New();
-        draft.Typing("name", () => draft.Set("name", "back"));
-        draft.Typing("name", () => draft.Set("name", "backup"));
-        draft.Typing("description", () => draft.Set("description", "Night"));
-        draft.Typed("description");
+        draft.SetPendingWrite("name", () => draft.Set("name", "back"));
+        draft.SetPendingWrite("name", () => draft.Set("name", "backup"));
+        draft.SetPendingWrite("description", () => draft.Set("description", "Night"));
+        draft.ClearPendingWrite("description");
 
-        draft.Finish();
+        draft.FlushPendingWrites();
 
         Assert.Equal(("backup", ""), (draft.Text("name"), draft.Text("description")));
     }
@@ -125,12 +125,12 @@ public sealed class JobDraftSpec
     public void Uses_the_crontab_line_name_until_the_user_sets_one()
     {
         var draft = JobDraft.New();
-        draft.TakeLine(Line("b"));
-        draft.TakeLine(Line("backup"));
+        draft.ApplyCrontabLine(Line("b"));
+        draft.ApplyCrontabLine(Line("backup"));
         Assert.Equal("backup", draft.Text("name"));
 
         draft.Set("name", "mine");
-        draft.TakeLine(Line("backup-all"));
+        draft.ApplyCrontabLine(Line("backup-all"));
 
         Assert.Equal("mine", draft.Text("name"));
 
@@ -159,11 +159,11 @@ public sealed class JobDraftSpec
     public void Keeps_the_last_valid_document_while_the_YAML_is_invalid(string yaml, string why)
     {
         var draft = JobDraft.New();
-        draft.Write(Backup);
+        draft.SetYaml(Backup);
 
-        draft.Write(yaml);
+        draft.SetYaml(yaml);
 
-        Assert.StartsWith(why, draft.Unreadable, StringComparison.Ordinal);
+        Assert.StartsWith(why, draft.YamlError, StringComparison.Ordinal);
         Assert.Equal("backup.sh", draft.Text("work.command"));
         Assert.Equal(yaml, draft.Yaml);
         Assert.Null(draft.Definition);
@@ -173,12 +173,12 @@ public sealed class JobDraftSpec
     public void Rejects_renaming_an_existing_job()
     {
         var draft = JobDraft.New();
-        draft.Write(Backup);
-        var edited = JobDraft.Of(draft.Definition!);
+        draft.SetYaml(Backup);
+        var edited = JobDraft.ForEdit(draft.Definition!);
 
-        edited.Write(Backup.Replace("backup\n", "restore\n", StringComparison.Ordinal));
+        edited.SetYaml(Backup.Replace("backup\n", "restore\n", StringComparison.Ordinal));
 
-        Assert.Contains("does not match the name in the URL", edited.ProblemOf("name")!.Message, StringComparison.Ordinal);
+        Assert.Contains("does not match the name in the URL", edited.FindProblem("name")!.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -210,9 +210,9 @@ public sealed class JobDraftSpec
         draft.Set("work.command", text);
 
         var again = JobDraft.New();
-        again.Write(draft.Yaml);
+        again.SetYaml(draft.Yaml);
 
-        Assert.Null(again.Unreadable);
+        Assert.Null(again.YamlError);
         Assert.Equal(text, again.Text("work.command"));
     }
 
@@ -239,26 +239,26 @@ public sealed class JobDraftSpec
         var draft = JobDraft.New(isTaken: name => name.Value == "backup");
 
         draft.Set("name", "backup");
-        Assert.Equal("is already used by another job", draft.ProblemOf("name")!.Message);
+        Assert.Equal("is already used by another job", draft.FindProblem("name")!.Message);
 
         draft.Set("name", "backup-2");
-        Assert.Null(draft.ProblemOf("name"));
+        Assert.Null(draft.FindProblem("name"));
     }
 
     [Fact]
     public void Lists_upstream_jobs_that_do_not_exist()
     {
         var draft = JobDraft.New();
-        draft.Write("name: report\nafter: {jobs: [load, extarct, Not A Name]}\nwork: {kind: noop}\n");
+        draft.SetYaml("name: report\nafter: {jobs: [load, extarct, Not A Name]}\nwork: {kind: noop}\n");
 
-        Assert.Equal(["extarct"], draft.MissingParents(job => job.Value == "load"));
+        Assert.Equal(["extarct"], draft.FindMissingUpstreamJobs(job => job.Value == "load"));
     }
 
     [Fact]
     public void Copies_a_job_under_a_new_name()
     {
         var draft = JobDraft.New();
-        draft.Write(Backup);
+        draft.SetYaml(Backup);
 
         var copy = JobDraft.CopyOf(draft.Definition!, JobId.Of("backup-2"));
 

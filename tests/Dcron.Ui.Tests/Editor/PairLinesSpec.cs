@@ -35,7 +35,7 @@ public sealed class PairLinesSpec
 
         draft.SetPairs(path, line);
         Assert.Null(draft.Definition);
-        Assert.StartsWith($"Has no value for '{line}'", draft.Complaint(path));
+        Assert.StartsWith($"Has no value for '{line}'", draft.ErrorFor(path));
         Assert.Equal(line, draft.PairText(path));
 
         draft.SetPairs(path, "a=b");
@@ -67,7 +67,7 @@ public sealed class PairLinesSpec
     private static JobDraft Draft(string yaml)
     {
         var draft = JobDraft.New();
-        draft.Write(yaml);
+        draft.SetYaml(yaml);
         return draft;
     }
 }

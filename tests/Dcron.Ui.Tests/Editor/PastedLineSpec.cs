@@ -14,7 +14,7 @@ public sealed class PastedLineSpec
         var pasted = PastedLine.Read(line, "Europe/Berlin");
 
         var work = Assert.IsType<ShellWork>(pasted.Job?.Work);
-        Assert.Equal((user, command, note, null, "Europe/Berlin"), (work.User, work.Command, pasted.Note, pasted.Question, pasted.Job.Schedule.TimeZone));
+        Assert.Equal((user, command, note, null, "Europe/Berlin"), (work.User, work.Command, pasted.Note, pasted.AmbiguousWord, pasted.Job.Schedule.TimeZone));
     }
 
     [Fact]
@@ -23,12 +23,12 @@ public sealed class PastedLineSpec
         const string line = "0 3 * * * joe /srv/run.sh";
         var asking = PastedLine.Read(line, "UTC");
 
-        Assert.Equal(("joe", "0 3 * * *", new ShellWork()), (asking.Question, asking.Job?.Schedule.Text, asking.Job?.Work));
+        Assert.Equal(("joe", "0 3 * * *", new ShellWork()), (asking.AmbiguousWord, asking.Job?.Schedule.Text, asking.Job?.Work));
         Assert.Equal(("joe", "/srv/run.sh"), Answered(true));
         Assert.Equal((null, "joe /srv/run.sh"), Answered(false));
 
         static (string? User, string? Command) Answered(bool namesAccount) =>
-            PastedLine.Read(line, "UTC", namesAccount) is { Question: null, Job.Work: ShellWork work } ? (work.User, work.Command) : default;
+            PastedLine.Read(line, "UTC", namesAccount) is { AmbiguousWord: null, Job.Work: ShellWork work } ? (work.User, work.Command) : default;
     }
 
     [Theory]

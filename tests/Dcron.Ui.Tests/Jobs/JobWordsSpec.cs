@@ -26,7 +26,7 @@ public sealed class JobWordsSpec
             [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "overlap: a@1 was still open", Noon)]);
 
         Assert.Equal(kind, JobWords.Status(job).Kind);
-        Assert.Equal(last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "", JobWords.Remark(job, Noon));
+        Assert.Equal(last == Outcome.Cancelled ? "killed; listed until a run succeeds" : "", JobWords.DescribeActivity(job, Noon));
     }
 
     [Theory]
@@ -36,7 +36,7 @@ public sealed class JobWordsSpec
     [InlineData("sffffff", false)]
     [InlineData("s-s-s-s-", false)]
     public void A_job_flaps_when_it_has_recovered_three_times(string latestFirst, bool flaps) => Assert.Equal(
-        flaps, RecentOutcomes.Of(latestFirst.Select(c => c switch { 's' => Outcome.Succeeded, 'f' => Outcome.Failed, _ => Outcome.Skipped })).IsFlapping());
+        flaps, RecentOutcomes.FromOutcomes(latestFirst.Select(c => c switch { 's' => Outcome.Succeeded, 'f' => Outcome.Failed, _ => Outcome.Skipped })).IsFlapping());
 
     [Fact]
     public void A_job_that_cannot_run_is_not_shown_as_healthy()

@@ -13,19 +13,19 @@ public sealed class JobsAddressSpec
     [InlineData("jobs?sort=next&order=desc")]
     [InlineData("jobs?order=desc")]
     public void Round_trips_a_URL(string address) =>
-        Assert.Equal(address, JobsAddress.Of(JobsAddress.Read("https://example.org/cron/" + address)));
+        Assert.Equal(address, JobsAddress.FromQuery(JobsAddress.Parse("https://example.org/cron/" + address)));
 
     [Fact]
     public void Round_trips_every_query_field()
     {
         var query = new JobQuery("back up", new JobLabel("team", "ops"), "running", "timedout", "n1", JobSort.Last, Descending: true);
 
-        Assert.Equal(query, JobsAddress.Read("http://localhost/" + JobsAddress.Of(query)));
+        Assert.Equal(query, JobsAddress.Parse("http://localhost/" + JobsAddress.FromQuery(query)));
     }
 
     [Theory]
     [InlineData("jobs?sort=colour&order=up&label=none&q=&other=1")]
     [InlineData("jobs?")]
     public void Ignores_invalid_and_unknown_parameters(string address) =>
-        Assert.Equal(JobQuery.All, JobsAddress.Read("http://localhost/" + address));
+        Assert.Equal(JobQuery.All, JobsAddress.Parse("http://localhost/" + address));
 }

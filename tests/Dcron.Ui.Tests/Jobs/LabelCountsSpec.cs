@@ -10,7 +10,7 @@ namespace Dcron.Ui.Tests.Jobs;
 
 public sealed class LabelCountsSpec
 {
-    private static readonly LabelCounts Counts = LabelCounts.Of([Job("a", "team=ops", "rare=1"), Job("b", "team=ops", "customer=42"), Job("c", "team=billing", "customer=42"), Job("d", "team=ops")]);
+    private static readonly LabelCounts Counts = LabelCounts.FromJobs([Job("a", "team=ops", "rare=1"), Job("b", "team=ops", "customer=42"), Job("c", "team=billing", "customer=42"), Job("d", "team=ops")]);
 
     [Theory]
     [InlineData("", 2, "customer=42 2, team=ops 3")]

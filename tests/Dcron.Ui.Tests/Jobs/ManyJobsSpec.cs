@@ -19,9 +19,9 @@ public sealed class ManyJobsSpec
     {
         var jobs = await PutAsync("a", "b", "c");
 
-        var commands = await MakeAsync(Proposal.Pause(jobs, "maintenance", "", null));
+        var commands = await ApplyAsync(Proposal.Pause(jobs, "maintenance", "", null));
 
-        Assert.True(commands.Ended.IsCompleted);
+        Assert.True(commands.Completion.IsCompleted);
         Assert.Equal((3, 0), (commands.Answered, commands.Refused.Count));
         foreach (var job in jobs) Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
     }
@@ -31,9 +31,9 @@ public sealed class ManyJobsSpec
     {
         var jobs = await PutAsync("a", "b", "c");
         await client.SendAsync(new JobCommand.Put(jobs[1].Definition with { Description = "edited" }), CancellationToken.None);
-        client.Forget(jobs[2].Definition.Name);
+        client.RemoveJob(jobs[2].Definition.Name);
 
-        var commands = await MakeAsync(Proposal.Delete(jobs));
+        var commands = await ApplyAsync(Proposal.Delete(jobs));
 
         Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
         Assert.Contains("was changed by someone else in the meantime", commands.Refused[0].Text, StringComparison.Ordinal);
@@ -47,7 +47,7 @@ public sealed class ManyJobsSpec
     {
         var jobs = await PutAsync("a");
 
-        await MakeAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
+        await ApplyAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
 
         var job = (await FindAsync(jobs[0]))!.Definition;
         Assert.Equal(jobs[0].Definition with { Labels = jobs[0].Definition.Labels.Remove("old").Add("team", "ops") }, job);
@@ -56,7 +56,7 @@ public sealed class ManyJobsSpec
     [Fact]
     public async Task Runs_each_job_once_with_a_shared_execution_suffix()
     {
-        await new JobService(client.Guarded(), client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
+        await new JobService(client.CreateGuardedClient(), client.AnonymousCaller()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Completion;
 
         var runs = client.Commands.OfType<JobCommand.Run>().ToList();
         Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());
@@ -69,7 +69,7 @@ public sealed class ManyJobsSpec
         var jobs = await PutAsync("a");
         client.Fault = new SchedulerUnavailableException("no scheduler within 10 s");
 
-        var commands = await MakeAsync(Proposal.Resume(jobs));
+        var commands = await ApplyAsync(Proposal.Resume(jobs));
 
         Assert.Equal("no response, so the change may or may not have been applied: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
     }
@@ -77,17 +77,17 @@ public sealed class ManyJobsSpec
     [Fact]
     public async Task Lists_the_dependent_jobs_that_a_deletion_orphans()
     {
-        var load = (await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] };
-        var report = (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] };
+        var load = (await PutAsync("load"))[0] with { Dependents = [JobId.Of("stock"), JobId.Of("report")] };
+        var report = (await PutAsync("report"))[0] with { Dependents = [JobId.Of("mail")] };
 
-        Assert.Equal(["report", "stock"], OrphanedDependents.By([load]).Select(j => j.Value));
-        Assert.Equal(["mail", "stock"], OrphanedDependents.By([load, report]).Select(j => j.Value));
+        Assert.Equal(["report", "stock"], OrphanedDependents.Find([load]).Select(j => j.Value));
+        Assert.Equal(["mail", "stock"], OrphanedDependents.Find([load, report]).Select(j => j.Value));
     }
 
-    private async Task<ChangeRun> MakeAsync(Proposal proposal)
+    private async Task<ChangeRun> ApplyAsync(Proposal proposal)
     {
-        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client.Guarded(), TimeProvider.System, isUndo: false).TakeAsync(step));
-        await run.Ended;
+        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client.CreateGuardedClient(), TimeProvider.System, isUndo: false).ExecuteAsync(step));
+        await run.Completion;
         return run;
     }
 
@@ -97,7 +97,7 @@ public sealed class ManyJobsSpec
         foreach (var name in names)
         {
             var draft = JobDraft.New();
-            draft.Write($"name: {name}\nschedule: 0 3 * * *\nlabels: {{old: '1'}}\nwork: {{kind: noop}}");
+            draft.SetYaml($"name: {name}\nschedule: 0 3 * * *\nlabels: {{old: '1'}}\nwork: {{kind: noop}}");
             await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
             jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
         }

@@ -18,8 +18,8 @@ public sealed class RestoringSpec
         foreach (var job in jobs) await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
         await PutAsync("taken", "0 5 * * *");
 
-        var undo = new JobService(client.Guarded(), client.Anybody()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
-        await undo.Ended;
+        var undo = new JobService(client.CreateGuardedClient(), client.AnonymousCaller()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
+        await undo.Completion;
 
         Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);
         Assert.Equal([("forgotten", "the deleted job is no longer retained"), ("taken", "another job with this name now exists")],
@@ -29,7 +29,7 @@ public sealed class RestoringSpec
     private async Task PutAsync(string name, string schedule)
     {
         var draft = JobDraft.New();
-        draft.Write($"name: {name}\nschedule: {schedule}\nwork: {{kind: noop}}");
+        draft.SetYaml($"name: {name}\nschedule: {schedule}\nwork: {{kind: noop}}");
         await client.SendAsync(new JobCommand.Put(draft.Definition!), CancellationToken.None);
     }
 }

@@ -10,24 +10,24 @@ public sealed class SharedWatchSpec
     public async Task Restarts_after_an_exception()
     {
         var clock = new FakeTimeProvider();
-        using var watch = new Faulty(clock);
+        using var watch = new FailingWatch(clock);
 
         using var looking = watch.Watch(() => Task.CompletedTask);
-        await watch.Begun.WaitAsync(TestContext.Current.CancellationToken);
+        await watch.Started.WaitAsync(TestContext.Current.CancellationToken);
         clock.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.True(await watch.Begun.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken));
+        Assert.True(await watch.Started.WaitAsync(TimeSpan.FromSeconds(30), TestContext.Current.CancellationToken));
     }
 
-    private sealed class Faulty(TimeProvider clock) : SharedWatch(clock, NullLogger.Instance), IDisposable
+    private sealed class FailingWatch(TimeProvider clock) : SharedWatch(clock, NullLogger.Instance), IDisposable
     {
-        public SemaphoreSlim Begun { get; } = new(0);
+        public SemaphoreSlim Started { get; } = new(0);
 
-        public void Dispose() => Begun.Dispose();
+        public void Dispose() => Started.Dispose();
 
-        protected override Task FollowAsync(CancellationToken ended)
+        protected override Task RunUpdateLoopAsync(CancellationToken ended)
         {
-            Begun.Release();
+            Started.Release();
             throw new InvalidOperationException("This has failed.");
         }
     }

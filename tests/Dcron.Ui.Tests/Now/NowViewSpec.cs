@@ -54,10 +54,10 @@ public sealed class NowViewSpec
     [Fact]
     public void Shows_running_executions_of_deleted_jobs()
     {
-        var picture = JobReadModel.Of([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
+        var readModel = JobReadModel.Create([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
             [Attempt("deleted", AttemptState.Running, 60)]);
 
-        var view = NowView.Of(picture.Jobs, picture.Left, Noon);
+        var view = NowView.Create(readModel.Jobs, readModel.OpenOfDeletedJobs, Noon);
 
         Assert.Equal(["deleted", "a"], view.Running.Select(r => r.Execution.Job.Value));
     }
@@ -74,7 +74,7 @@ public sealed class NowViewSpec
             Failing("stopped", "quarantined", "unreadable") with { Finding = new Finding("work", "quarantined", Severity.Critical, "unreadable", "") },
         ];
 
-        var groups = ProblemGroup.Of(failing).Select(group =>
+        var groups = ProblemGroup.GroupByCause(failing).Select(group =>
             $"{string.Join('+', group.Jobs.Select(one => one.Job.Definition.Name))}>{string.Join('+', group.Blocked.Select(job => job.Definition.Name))}");
 
         Assert.Equal(["stopped>", "root>child+grandchild", "a+b>", "alone>", "also-alone>"], groups);
@@ -86,14 +86,14 @@ public sealed class NowViewSpec
         if (after is not null)
         {
             var draft = JobDraft.New();
-            draft.Write($"name: {name}\nafter: {{jobs: [{after}]}}\nwork: {{kind: noop}}");
+            draft.SetYaml($"name: {name}\nafter: {{jobs: [{after}]}}\nwork: {{kind: noop}}");
             job = job with { Definition = draft.Definition! };
         }
 
         return new FailingJob(job, code, new Finding("jobs", after is null ? code : MissReason.Upstream.Code(), Severity.Warning, cause, ""));
     }
 
-    private static NowView View(params JobView[] jobs) => NowView.Of(jobs, [], Noon);
+    private static NowView View(params JobView[] jobs) => NowView.Create(jobs, [], Noon);
 
     private static JobView Job(string name, int[] next, params ExecutionView[] open)
     {

@@ -27,15 +27,15 @@ public sealed class LiveComponentSpec
         await renderer.Dispatcher.InvokeAsync(() => renderer.RenderComponentAsync<Page>());
         var page = Assert.Single(created);
         await renderer.Dispatcher.InvokeAsync(((IHandleAfterRender)page).OnAfterRenderAsync);
-        await PassAsync(seconds: 1);
+        await AdvanceClockAsync(seconds: 1);
 
         page.Fails = happens == "a refresh fails";
         if (happens == "the host stops") host.NotifyStopped();
-        await PassAsync(seconds: 5);
+        await AdvanceClockAsync(seconds: 5);
 
         Assert.Equal(ticks, page.Ticks);
 
-        async Task PassAsync(int seconds)
+        async Task AdvanceClockAsync(int seconds)
         {
             for (var i = 0; i < seconds; i++)
             {
@@ -62,7 +62,7 @@ public sealed class LiveComponentSpec
         protected override IDisposable Subscribe() => Ticker.Watch(() =>
         {
             Ticks++;
-            return ShowAsync();
+            return RerenderAsync();
         });
 
         protected override Task RefreshAsync() => Fails ? throw new InvalidOperationException("The refresh has failed.") : Task.CompletedTask;

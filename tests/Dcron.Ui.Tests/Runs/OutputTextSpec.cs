@@ -12,13 +12,13 @@ public sealed class OutputTextSpec
     public void Counts_and_numbers_lines_across_partial_writes()
     {
         Write("one\n");
-        Assert.Equal("1 line", text.Count);
+        Assert.Equal("1 line", text.LineCountText);
 
         Write("two\nthr");
         Write("ee");
 
-        Assert.Equal(("3 lines", null), (text.Count, text.Incomplete));
-        Assert.Equal([1, 2, 3], text.Select(null).Select(l => l.Number));
+        Assert.Equal(("3 lines", null), (text.LineCountText, text.IncompleteSearchWarning));
+        Assert.Equal([1, 2, 3], text.FilterLines(null).Select(l => l.Number));
     }
 
     [Fact]
@@ -28,9 +28,9 @@ public sealed class OutputTextSpec
         Write(string.Concat(lines.Take(1500)));
         Write(string.Concat(lines.TakeLast(1500)), skipped: lines[1500..^1500].Sum(l => l.Length));
 
-        Assert.StartsWith("Only 3,000 lines were searched; the others were discarded.", text.Incomplete);
-        Assert.Equal("3,000 of about 20,000 lines", text.Count);
-        Assert.Equal("fatal: no space left", Text(text.Select(null)[^1]));
+        Assert.StartsWith("Only 3,000 lines were searched; the others were discarded.", text.IncompleteSearchWarning);
+        Assert.Equal("3,000 of about 20,000 lines", text.LineCountText);
+        Assert.Equal("fatal: no space left", Text(text.FilterLines(null)[^1]));
     }
 
     [Fact]
@@ -39,8 +39,8 @@ public sealed class OutputTextSpec
         Write("one\ntw");
         Write("last\n", skipped: 4_200_000);
 
-        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)], text.Select("").Select(l => (Text(l), l.Number)));
-        Assert.Equal("last", Text(Assert.Single(text.Select("LAST"))));
+        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)], text.FilterLines("").Select(l => (Text(l), l.Number)));
+        Assert.Equal("last", Text(Assert.Single(text.FilterLines("LAST"))));
     }
 
     [Fact]
@@ -48,8 +48,8 @@ public sealed class OutputTextSpec
     {
         for (var i = 0; i < 100; i++) Write(string.Concat(Enumerable.Range((i * 300) + 1, 300).Select(n => n + "\n")));
 
-        Assert.Matches("^the last [0-9,]+ of 30,000 lines$", text.Count);
-        Assert.Equal(("30000", 30_000), (Text(text.Select(null)[^1]), text.Select(null)[^1].Number));
+        Assert.Matches("^the last [0-9,]+ of 30,000 lines$", text.LineCountText);
+        Assert.Equal(("30000", 30_000), (Text(text.FilterLines(null)[^1]), text.FilterLines(null)[^1].Number));
     }
 
     private static string Text(OutputLine line) => string.Concat(line.Text.Spans.Select(s => s.Text));

@@ -14,7 +14,7 @@ internal abstract record Frame
     public sealed record Quarantine : Frame;
 
     /// <summary>A heartbeat, acknowledgement or disassociation, which affects only the connection.</summary>
-    public sealed record Upkeep : Frame;
+    public sealed record ConnectionControl : Frame;
 
     /// <param name="Sender">The reply path, or null if there is none.</param>
     public sealed record Delivery(string? Sender, Content Content) : Frame;
@@ -33,10 +33,10 @@ internal abstract record Content(string Name)
     public sealed record Join(NodeProcessId Process, IReadOnlyCollection<string> Roles) : Content("Join");
 
     /// <summary>An Akka message sent on behalf of a member.</summary>
-    public sealed record OfProcess(string Name, NodeProcessId Process) : Content(Name);
+    public sealed record MemberMessage(string Name, NodeProcessId Process) : Content(Name);
 
     /// <summary>An Akka watch or termination message, sent on behalf of an actor.</summary>
-    public sealed record OfActor(string Name, string Path) : Content(Name);
+    public sealed record DeathWatchMessage(string Name, string Path) : Content(Name);
 
     /// <summary>An Akka message that every node sends, with no command or payload.</summary>
     public sealed record Routine(string Name) : Content(Name);

@@ -13,5 +13,5 @@ internal abstract class FrameHandle(Address local, Address remote) : Association
     protected abstract bool TrySend(ReadOnlyMemory<byte> frame);
 
     /// <param name="frame">Not copied. Akka takes ownership of the array.</param>
-    protected static InboundPayload Received(byte[] frame) => new(UnsafeByteOperations.UnsafeWrap(frame));
+    protected static InboundPayload CreateInboundPayload(byte[] frame) => new(UnsafeByteOperations.UnsafeWrap(frame));
 }

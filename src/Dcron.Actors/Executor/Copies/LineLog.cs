@@ -11,7 +11,7 @@ internal sealed partial class LineLog(ILogger log)
     // Docker splits longer lines, which would break the JSON.
     private const int MaxRecordChars = 4000, BytesPerRead = 64 * 1024;
 
-    private static readonly TimeSpan ReadEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(100);
 
     // A blocked log pipe must not delay the result.
     private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(10);
@@ -21,7 +21,7 @@ internal sealed partial class LineLog(ILogger log)
     /// <returns>A callback that logs the result, or null if the run is not logged live. At log level <c>warning</c>, a failure's output is then copied when it ends, as for any job.</returns>
     public Func<RunEnd, Task>? Begin(Run run)
     {
-        if (run.Cron?.Logged is not var (file, line) || !log.IsEnabled(LogLevel.Information)) return null;
+        if (run.Cron?.LogLocation is not var (file, line) || !log.IsEnabled(LogLevel.Information)) return null;
         var source = running[run.Attempt.Id] = new Source(run.Attempt.Id, file, line);
         var ending = new TaskCompletionSource<RunEnd>(TaskCreationOptions.RunContinuationsAsynchronously);
         var logging = Task.Run(() => WriteAsync(source, run, ending.Task));
@@ -50,11 +50,11 @@ internal sealed partial class LineLog(ILogger log)
         var (offset, unfinished, hasEnded) = (0L, "", false);
         while (!hasEnded)
         {
-            await ((Task)ending).WaitAsync(ReadEvery, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ((Task)ending).WaitAsync(PollInterval, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             hasEnded = ending.IsCompleted;
             for (; run.Output.Read(offset, BytesPerRead, hasEnded) is { } part && part.Next > offset; offset = part.Next)
             {
-                var gap = part.Skipped == 0 ? "" : $"\n{OutputNotes.Cut}{part.Skipped} bytes were written too fast to be logged ...]\n";
+                var gap = part.Skipped == 0 ? "" : $"\n{OutputNotes.Truncated}{part.Skipped} bytes were written too fast to be logged ...]\n";
                 unfinished = WriteLines(source, unfinished + gap + part.Text);
             }
         }

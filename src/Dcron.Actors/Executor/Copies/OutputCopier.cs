@@ -11,34 +11,34 @@ namespace Dcron.Actors.Executor.Copies;
 internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, SystemLog systemLog)
 {
     /// <summary>The attempt counts as running until its output has been copied.</summary>
-    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CopyTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Returns the result with the output that the history should keep. Never throws.</summary>
-    /// <param name="hurry">Cancelled when the node is shutting down and cannot wait for copies.</param>
-    public async ValueTask<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
+    /// <param name="shutdown">Cancelled when the node is shutting down and cannot wait for copies.</param>
+    public async ValueTask<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken shutdown)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
-        var streamed = ended.Output.Files is { } open ? await open.CloseAsync(hurry) : ended.Files;
+        var streamed = ended.Output.Files is { } open ? await open.CloseAsync(shutdown) : ended.Files;
         var text = ended.Output.ToText();
         var results = new List<CopyResult>();
         foreach (var copy in ended.Attempt.CopyOutput)
         {
-            var result = copy.To == OutputPlace.File && streamed is not null ? Streamed(copy, streamed) : await TryCopyAsync(copy, ended, allow, text, hurry);
-            if (result.Failure is { } reason) log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, Name(copy), reason);
+            var result = copy.To == OutputPlace.File && streamed is not null ? GetStreamedResult(copy, streamed) : await TryCopyAsync(copy, ended, allow, text, shutdown);
+            if (result.Failure is { } reason) log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, DescribeDestination(copy), reason);
             results.Add(result);
         }
 
-        return ended with { Output = ForHistory(ended.Output, results) };
+        return ended with { Output = GetHistoryOutput(ended.Output, results) };
     }
 
     /// <summary>Returns the output for the history if an earlier process of this node made the copies. The shim reports the results of file copies. Other copies are not repeated, and their failures appear only in that process's log.</summary>
-    public static OutputBuffer AfterEarlierCopy(ArmedAttempt attempt, OutputBuffer output, IReadOnlyList<OutputFileResult>? streamed) =>
-        ForHistory(output, [.. attempt.CopyOutput.Select(copy => copy.To == OutputPlace.File ? Streamed(copy, streamed ?? []) : Delivered(copy))]);
+    public static OutputBuffer GetHistoryOutputAfterEarlierCopy(ArmedAttempt attempt, OutputBuffer output, IReadOnlyList<OutputFileResult>? streamed) =>
+        GetHistoryOutput(output, [.. attempt.CopyOutput.Select(copy => copy.To == OutputPlace.File ? GetStreamedResult(copy, streamed ?? []) : DeliveredResult(copy))]);
 
-    private static OutputBuffer ForHistory(OutputBuffer output, List<CopyResult> results)
+    private static OutputBuffer GetHistoryOutput(OutputBuffer output, List<CopyResult> results)
     {
         var failed = results.FindAll(result => result.Failure is not null);
-        foreach (var result in failed) output.Append($"\n{OutputNotes.NotCopied}{Name(result.Copy)}: {result.Failure}]\n");
+        foreach (var result in failed) output.Append($"\n{OutputNotes.NotCopied}{DescribeDestination(result.Copy)}: {result.Failure}]\n");
         if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory)) return output;
         var note = new OutputBuffer();
         note.Append(string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.Place)));
@@ -46,26 +46,26 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     }
 
     // A streamed file is never rewritten, because even a crashed shim's partial file has more output than the history.
-    private static CopyResult Streamed(OutputCopy copy, IReadOnlyList<OutputFileResult> streamed) =>
+    private static CopyResult GetStreamedResult(OutputCopy copy, IReadOnlyList<OutputFileResult> streamed) =>
         streamed.FirstOrDefault(file => file.Folder == copy.Folder) is { } written
             ? new(copy, written.FullPath, written.Failure)
             : new(copy, "", "the shim ended while it wrote the file, which may be incomplete");
 
-    private static CopyResult Delivered(OutputCopy copy) => new(copy, $"Output in {Name(copy)}", null);
+    private static CopyResult DeliveredResult(OutputCopy copy) => new(copy, $"Output in {DescribeDestination(copy)}", null);
 
-    private async Task<CopyResult> TryCopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken hurry)
+    private async Task<CopyResult> TryCopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken shutdown)
     {
         try
         {
-            using var patience = new CancellationTokenSource(Patience, clock);
-            using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, hurry);
+            using var timeout = new CancellationTokenSource(CopyTimeout, clock);
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, shutdown);
             return await CopyAsync(copy, ended, allow, copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text, both.Token);
         }
         catch (Exception fault)
         {
             return new(copy, "", fault is not OperationCanceledException ? fault.Message
-                : hurry.IsCancellationRequested ? "the node is shutting down"
-                : $"it took longer than {Patience.TotalSeconds:0} s");
+                : shutdown.IsCancellationRequested ? "the node is shutting down"
+                : $"it took longer than {CopyTimeout.TotalSeconds:0} s");
         }
     }
 
@@ -76,15 +76,15 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         {
             case OutputPlace.Log:
                 WriteLog(ended, text);
-                return Delivered(copy);
+                return DeliveredResult(copy);
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
                 // Check the policy again, because the attempt may have been refused for this directory.
-                var file = await BlockingCalls.RunAsync(job, clock, () => OutputFile.Of(ended.Attempt, copy, allow), cancel);
+                var file = await BlockingCalls.RunAsync(job, clock, () => OutputFile.ForAttempt(ended.Attempt, copy, allow), cancel);
                 return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
                 await systemLog.WriteAsync(job.Value, text, cancel);
-                return Delivered(copy);
+                return DeliveredResult(copy);
             default:
                 throw new InvalidOperationException($"this release of Dcron does not support the destination {copy.To}");
         }
@@ -99,7 +99,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, $"{ended.Outcome}{why}", text);
     }
 
-    private static string Name(OutputCopy copy) => copy.To switch
+    private static string DescribeDestination(OutputCopy copy) => copy.To switch
     {
         OutputPlace.Log => "the node's log",
         OutputPlace.File => $"a file in {copy.Folder}",

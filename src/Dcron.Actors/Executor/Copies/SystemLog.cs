@@ -7,8 +7,8 @@ using Dcron.Runners.Platform;
 namespace Dcron.Actors.Executor.Copies;
 
 /// <summary>Writes to the local syslog with the cron facility, one message per line.</summary>
-/// <param name="at">The syslog socket's path, or null for the system default.</param>
-internal sealed class SystemLog(string? at = null)
+/// <param name="socketPath">The syslog socket's path, or null for the system default.</param>
+internal sealed class SystemLog(string? socketPath = null)
 {
     // Facility 9, cron; severity 6, informational.
     private const int Priority = (9 * 8) + 6;
@@ -16,7 +16,7 @@ internal sealed class SystemLog(string? at = null)
     /// <summary>A message size that every syslog daemon accepts.</summary>
     private const int MaxBytes = 8000;
 
-    private readonly string socket = at ?? Unix.Current.SyslogSocket;
+    private readonly string socket = socketPath ?? Unix.Current.SyslogSocket;
 
     /// <exception cref="IOException">The machine has no syslog socket.</exception>
     public async Task WriteAsync(string job, string text, CancellationToken cancel)

@@ -10,18 +10,18 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 {
     public static readonly TimeSpan KillGrace = TimeSpan.FromSeconds(10);
 
-    private static readonly TimeSpan Look = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly CancellationTokenSource endAll = new();
     private readonly Dictionary<AttemptId, CancellationTokenSource> watched = [];
-    private readonly UnnotedWork unnoted = new();
+    private readonly UnrecordedProcessFinder unnoted = new();
 
     public Unix Unix { get; init; } = Unix.Current;
 
     /// <summary>Terminates or awaits an orphan, by policy. Returns the result if it has already ended. Otherwise <c>ended</c> is called later, on any thread.</summary>
-    public OrphanEnded? Take(StartedAttempt attempt)
+    public OrphanEnded? Watch(StartedAttempt attempt)
     {
-        if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !Lives(alive, toEnd: policy != OrphanPolicy.Wait))
+        if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !IsAlive(alive, includeSession: policy != OrphanPolicy.Wait))
             return new OrphanEnded(attempt, "the node's process crashed while it ran, and it has ended since, how is not known");
         var stop = CancellationTokenSource.CreateLinkedTokenSource(endAll.Token);
         watched.Add(attempt.Id, stop);
@@ -47,13 +47,13 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     private async Task<string> WatchAsync(ProcessIdentity alive, CancellationToken stop)
     {
-        using var look = new PeriodicTimer(Look, clock);
-        for (DateTimeOffset? toldAt = null; Lives(alive, stop.IsCancellationRequested); await look.WaitForNextTickAsync(CancellationToken.None))
+        using var look = new PeriodicTimer(PollInterval, clock);
+        for (DateTimeOffset? terminatedAt = null; IsAlive(alive, stop.IsCancellationRequested); await look.WaitForNextTickAsync(CancellationToken.None))
         {
             if (!stop.IsCancellationRequested) continue;
-            if (toldAt is null) Signal(alive, LibC.SigTerm);
-            toldAt ??= clock.Now();
-            if (clock.Now() - toldAt >= KillGrace) Signal(alive, LibC.SigKill);
+            if (terminatedAt is null) Signal(alive, LibC.SigTerm);
+            terminatedAt ??= clock.Now();
+            if (clock.Now() - terminatedAt >= KillGrace) Signal(alive, LibC.SigKill);
         }
 
         // Its children may ignore SIGTERM. Neither its process id nor its session id has been reused yet.
@@ -64,7 +64,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     }
 
     // A command ends with its first process, even if background processes remain. Termination includes those, because the first process may have died of a broken pipe when the node crashed. The process id is not reused while any of them remain.
-    private bool Lives(ProcessIdentity process, bool toEnd) => toEnd ? Session.HasRemains(process, Unix) : ProcessIdentity.Of(process.Pid, Unix) == process;
+    private bool IsAlive(ProcessIdentity process, bool includeSession) => includeSession ? Session.HasSurvivors(process, Unix) : ProcessIdentity.Find(process.Pid, Unix) == process;
 
     private void Signal(ProcessIdentity process, int signal)
     {

@@ -11,15 +11,15 @@ internal sealed class StartFile(string boot)
     /// <summary>Older processes are forgotten, because their armed attempts were settled long ago.</summary>
     private const int MaxProcesses = 50;
 
-    private bool ofAnotherLife;
+    private bool isFromEarlierBoot;
 
     /// <summary>The processes that wrote the file, oldest first.</summary>
     public List<Incarnation> Processes { get; } = [];
 
-    public Dictionary<AttemptId, StartedAttempt> Live { get; } = [];
+    public Dictionary<AttemptId, StartedAttempt> UnsettledAttempts { get; } = [];
 
     /// <summary>During parsing, the start time of the attempts that follow.</summary>
-    public DateTimeOffset At { get; set; }
+    public DateTimeOffset CurrentStartTime { get; set; }
 
     /// <summary>Reads to the end of the last complete line.</summary>
     /// <exception cref="FormatException">A line is invalid. The message names it.</exception>
@@ -31,18 +31,18 @@ internal sealed class StartFile(string boot)
         var lines = text.Split('\n');
         // Ignore the text after the last newline, which was being written when the process died.
         foreach (var (number, line) in lines.SkipLast(1).Index())
-            if (!IsRead(line, file)) throw new FormatException($"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'");
-        if (file.ofAnotherLife) file.Live.Clear();
+            if (!TryApplyLine(line, file)) throw new FormatException($"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'");
+        if (file.isFromEarlierBoot) file.UnsettledAttempts.Clear();
         return file;
     }
 
     /// <summary>Handles a process header. Entries from an earlier boot may be truncated, so they are discarded.</summary>
-    public bool Begin(string process, string processBoot)
+    public bool TryBeginProcess(string process, string processBoot)
     {
         if (!long.TryParse(process, NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var value)) return false;
-        if (ofAnotherLife) Live.Clear();
-        ofAnotherLife = !BootId.AreSame(processBoot, boot);
-        if (ofAnotherLife)
+        if (isFromEarlierBoot) UnsettledAttempts.Clear();
+        isFromEarlierBoot = !BootId.AreSame(processBoot, boot);
+        if (isFromEarlierBoot)
         {
             Processes.Clear();
             return true;
@@ -54,13 +54,13 @@ internal sealed class StartFile(string boot)
         return true;
     }
 
-    public bool Change(AttemptId id, Func<StartedAttempt, StartedAttempt> change)
+    public bool UpdateAttempt(AttemptId id, Func<StartedAttempt, StartedAttempt> change)
     {
-        if (Live.TryGetValue(id, out var attempt)) Live[id] = change(attempt);
+        if (UnsettledAttempts.TryGetValue(id, out var attempt)) UnsettledAttempts[id] = change(attempt);
         return true;
     }
 
-    private static bool IsRead(string line, StartFile file)
+    private static bool TryApplyLine(string line, StartFile file)
     {
         try
         {

@@ -25,26 +25,26 @@ internal sealed class StartLedger : IDisposable
     private readonly StartWriter pending = new();
 
     // Written to the file but not yet indexed, which is deferred until all due attempts have started.
-    private readonly List<DueStart> fresh = [];
-    private readonly StartFile held;
+    private readonly List<DueStart> unindexedStarts = [];
+    private readonly StartFile contents;
     private FileStream? ownership;
     private Stream? file;
     private int lines;
     private bool isDiskFileOutdated;
 
     private StartLedger(string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream> append, FallbackFolder? fallback) =>
-        (this.path, this.self, this.boot, this.log, this.append, this.fallback, held) = (path, self, boot, log, append, fallback, new StartFile(boot));
+        (this.path, this.self, this.boot, this.log, this.append, this.fallback, contents) = (path, self, boot, log, append, fallback, new StartFile(boot));
 
     /// <summary>Reads the entries of earlier processes and opens the file for appending.</summary>
     /// <param name="path">Null to keep no file, so that attempts are in doubt after a crash.</param>
     /// <param name="boot">The current <see cref="BootId"/>.</param>
     /// <param name="append">Opens the file for appending, or null for the default.</param>
     /// <param name="fallback">Holds the file while its disk is failing.</param>
-    /// <exception cref="StartsUnusableException">The file cannot be written, or another process has locked it.</exception>
+    /// <exception cref="StartLedgerException">The file cannot be written, or another process has locked it.</exception>
     public static StartLedger Open(
         string? path, Incarnation self, string boot, ILoggingAdapter log, Func<string, Stream>? append = null, FallbackFolder? fallback = null)
     {
-        var ledger = new StartLedger(path, self, boot, log, append ?? Append, fallback);
+        var ledger = new StartLedger(path, self, boot, log, append ?? OpenForAppend, fallback);
         if (path is not null) ledger.Open(path);
         return ledger;
     }
@@ -58,31 +58,31 @@ internal sealed class StartLedger : IDisposable
     /// <summary>False if the file can be neither written nor removed. Nothing may start then, because the next process would conclude that it never did.</summary>
     public bool MayStart { get; private set; } = true;
 
-    private Dictionary<AttemptId, StartedAttempt> Live
+    private Dictionary<AttemptId, StartedAttempt> UnsettledAttempts
     {
         get
         {
-            foreach (var (attempt, at) in fresh) held.Live[attempt.Id] = StartedAttempt.Of(attempt, at);
-            fresh.Clear();
-            return held.Live;
+            foreach (var (attempt, at) in unindexedStarts) contents.UnsettledAttempts[attempt.Id] = StartedAttempt.FromArmed(attempt, at);
+            unindexedStarts.Clear();
+            return contents.UnsettledAttempts;
         }
     }
 
     /// <summary>Records attempts that are about to start. Returns false if they must not. See <see cref="MayStart"/>.</summary>
-    public bool Starting(IReadOnlyList<DueStart> due)
+    public bool TryRecordStarts(IReadOnlyList<DueStart> due)
     {
         lock (gate)
         {
             if (file is null) return MayStart;
-            DateTimeOffset? said = null;
+            DateTimeOffset? lastWrittenTime = null;
             foreach (var (attempt, at) in due)
             {
-                if (said != at) pending.Time(at);
-                said = at;
-                pending.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
+                if (lastWrittenTime != at) pending.WriteStartTime(at);
+                lastWrittenTime = at;
+                pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
             }
 
-            fresh.AddRange(due);
+            unindexedStarts.AddRange(due);
             lines += due.Count;
             Write();
             return MayStart;
@@ -90,39 +90,39 @@ internal sealed class StartLedger : IDisposable
     }
 
     /// <summary>Records an attempt's process. Thread-safe.</summary>
-    public void Began(AttemptId id, int pid)
+    public void RecordProcess(AttemptId id, int pid)
     {
-        if (ProcessIdentity.Of(pid) is not { } process) return;
+        if (ProcessIdentity.Find(pid) is not { } process) return;
         lock (gate)
         {
             if (file is null) return;
-            if (Live.TryGetValue(id, out var attempt)) Live[id] = attempt with { Process = process };
-            pending.Work(id, process);
+            if (UnsettledAttempts.TryGetValue(id, out var attempt)) UnsettledAttempts[id] = attempt with { Process = process };
+            pending.WriteProcessId(id, process);
             lines++;
             Write();
         }
     }
 
     /// <summary>Buffers a result until the next <see cref="Flush"/>, which precedes any report.</summary>
-    public void Ended(AttemptId id, AttemptResult result)
+    public void RecordResult(AttemptId id, AttemptResult result)
     {
         lock (gate)
         {
             if (file is null) return;
-            ref var attempt = ref CollectionsMarshal.GetValueRefOrNullRef(Live, id);
+            ref var attempt = ref CollectionsMarshal.GetValueRefOrNullRef(UnsettledAttempts, id);
             if (!Unsafe.IsNullRef(ref attempt)) attempt = attempt with { Result = result };
-            pending.End(id, result);
+            pending.WriteResult(id, result);
             lines++;
         }
     }
 
     /// <summary>Marks a result as acknowledged by the scheduler and the history. Buffered until the next write.</summary>
-    public void Settled(AttemptId id)
+    public void RecordSettled(AttemptId id)
     {
         lock (gate)
         {
-            if (file is null || !Live.Remove(id)) return;
-            pending.Settled(id);
+            if (file is null || !UnsettledAttempts.Remove(id)) return;
+            pending.WriteSettled(id);
             lines++;
         }
     }
@@ -132,7 +132,7 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             Write();
-            if (file is not null && lines > CompactAfter && lines > 8 * Live.Count) Rewrite();
+            if (file is not null && lines > CompactAfter && lines > 8 * UnsettledAttempts.Count) Rewrite();
             if (isDiskFileOutdated) RemoveOutdated();
         }
     }
@@ -154,13 +154,13 @@ internal sealed class StartLedger : IDisposable
         {
             PrivateFile.CreateFolder(Path.GetDirectoryName(Path.GetFullPath(at))!);
             ownership = FallbackFolder.TakeLock(at + ".lock");
-            TakeOver(Read(fallback?.Latest(at) ?? at));
-            PutInPlace();
+            LoadPrevious(Read(fallback?.GetLatestPath(at) ?? at));
+            ReplaceFile();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             ownership?.Dispose();
-            throw new StartsUnusableException(
+            throw new StartLedgerException(
                 $"Cannot open the start ledger '{at}': "
                     + $"{e.Message} Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.", e);
         }
@@ -182,13 +182,13 @@ internal sealed class StartLedger : IDisposable
         }
     }
 
-    private void TakeOver(StartFile before)
+    private void LoadPrevious(StartFile before)
     {
         Predecessors = [.. before.Processes.Where(p => p != self)];
-        Unsettled = [.. before.Live.Values];
-        held.Processes.AddRange(before.Processes.Where(p => p != self));
-        held.Processes.Add(self);
-        foreach (var (id, attempt) in before.Live) held.Live[id] = attempt;
+        Unsettled = [.. before.UnsettledAttempts.Values];
+        contents.Processes.AddRange(before.Processes.Where(p => p != self));
+        contents.Processes.Add(self);
+        foreach (var (id, attempt) in before.UnsettledAttempts) contents.UnsettledAttempts[id] = attempt;
     }
 
     private void Write()
@@ -201,7 +201,7 @@ internal sealed class StartLedger : IDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
-            if (fallback is null) GiveUp(e);
+            if (fallback is null) AbandonFile(e);
             else Rewrite();
         }
     }
@@ -210,15 +210,15 @@ internal sealed class StartLedger : IDisposable
     {
         try
         {
-            PutInPlace();
+            ReplaceFile();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            GiveUp(e);
+            AbandonFile(e);
         }
     }
 
-    private void PutInPlace()
+    private void ReplaceFile()
     {
         if (fallback is null) WriteTo(path!);
         else isDiskFileOutdated = fallback.Write(path!, WriteTo) is not null;
@@ -242,13 +242,13 @@ internal sealed class StartLedger : IDisposable
     private void WriteTo(string target)
     {
         pending.Clear();
-        foreach (var process in held.Processes) pending.Process(process, boot);
-        foreach (var attempt in Live.Values)
+        foreach (var process in contents.Processes) pending.WriteProcessHeader(process, boot);
+        foreach (var attempt in UnsettledAttempts.Values)
         {
-            pending.Time(attempt.StartedAt);
-            pending.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Keep);
-            if (attempt.Process is { } process) pending.Work(attempt.Id, process);
-            if (attempt.Result is { } result) pending.End(attempt.Id, result);
+            pending.WriteStartTime(attempt.StartedAt);
+            pending.WriteStart(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Retention);
+            if (attempt.Process is { } process) pending.WriteProcessId(attempt.Id, process);
+            if (attempt.Result is { } result) pending.WriteResult(attempt.Id, result);
         }
 
         using (var draft = PrivateFile.Create(target + ".new")) draft.Write(pending.Written);
@@ -260,10 +260,10 @@ internal sealed class StartLedger : IDisposable
     }
 
     // Unbuffered, so that every write reaches the operating system and survives a process crash.
-    private static FileStream Append(string to) => new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
+    private static FileStream OpenForAppend(string to) => new(to, FileMode.Append, FileAccess.Write, FileShare.ReadWrite, bufferSize: 0);
 
     // A file with a missing start would claim that the attempt never ran. Without a file, the next process treats it as unknown.
-    private void GiveUp(Exception cause)
+    private void AbandonFile(Exception cause)
     {
         pending.Clear();
         try

@@ -14,10 +14,10 @@ internal static class StartLines
     public static bool Apply(string line, StartFile file)
     {
         var fields = line.Split('\t');
-        if (fields is ["N", var process, var boot]) return file.Begin(process, boot);
+        if (fields is ["N", var process, var boot]) return file.TryBeginProcess(process, boot);
         if (fields is ["T", var time])
         {
-            file.At = Instant(time);
+            file.CurrentStartTime = ParseInstant(time);
             return true;
         }
 
@@ -25,21 +25,21 @@ internal static class StartLines
         switch (fields)
         {
             case ["S", _, var trigger, var revision, var keep, var age]:
-                file.Live[id] = new StartedAttempt(id, file.At, (Trigger)Number(trigger), Number(revision), new HistoryPolicy((int)Number(keep), age == None ? null : TimeSpan.FromMilliseconds(Number(age))));
+                file.UnsettledAttempts[id] = new StartedAttempt(id, file.CurrentStartTime, (Trigger)ParseNumber(trigger), ParseNumber(revision), new HistoryPolicy((int)ParseNumber(keep), age == None ? null : TimeSpan.FromMilliseconds(ParseNumber(age))));
                 return true;
             case ["P", _, var pid, var started]:
-                return file.Change(id, a => a with { Process = new ProcessIdentity((int)Number(pid), Number(started)) });
+                return file.UpdateAttempt(id, a => a with { Process = new ProcessIdentity((int)ParseNumber(pid), ParseNumber(started)) });
             case ["E", _, var outcome, var exit, var at, var reason]:
-                return file.Change(id, a => a with { Result = new AttemptResult((Outcome)Number(outcome), exit == None ? null : (int)Number(exit), Uri.UnescapeDataString(reason), a.StartedAt, Instant(at)) });
+                return file.UpdateAttempt(id, a => a with { Result = new AttemptResult((Outcome)ParseNumber(outcome), exit == None ? null : (int)ParseNumber(exit), Uri.UnescapeDataString(reason), a.StartedAt, ParseInstant(at)) });
             case ["A", _]:
-                file.Live.Remove(id);
+                file.UnsettledAttempts.Remove(id);
                 return true;
             default:
                 return false;
         }
     }
 
-    private static long Number(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
+    private static long ParseNumber(string text) => long.Parse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture);
 
-    private static DateTimeOffset Instant(string text) => DateTimeOffset.FromUnixTimeMilliseconds(Number(text));
+    private static DateTimeOffset ParseInstant(string text) => DateTimeOffset.FromUnixTimeMilliseconds(ParseNumber(text));
 }

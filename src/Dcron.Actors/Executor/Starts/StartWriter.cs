@@ -23,23 +23,23 @@ internal sealed class StartWriter
     public void Clear() => bytes.ResetWrittenCount();
 
     /// <summary>Writes the header with which a process begins its entries.</summary>
-    public void Process(Incarnation process, string boot) => Add($"N\t{process}\t{boot}\n");
+    public void WriteProcessHeader(Incarnation process, string boot) => Add($"N\t{process}\t{boot}\n");
 
     /// <summary>Writes the start time of the attempts that follow.</summary>
-    public void Time(DateTimeOffset at) => Add("T"u8).Field(at.ToUnixTimeMilliseconds()).Add("\n"u8);
+    public void WriteStartTime(DateTimeOffset at) => Add("T"u8).AddField(at.ToUnixTimeMilliseconds()).Add("\n"u8);
 
     /// <summary>Writes that an attempt is about to start.</summary>
-    public void Start(AttemptId id, Trigger trigger, long revision, HistoryPolicy keep) =>
-        Add("S\t"u8).Add(id).Field((int)trigger).Field(revision).Field(keep.Keep).Field((long?)keep.MaxAge?.TotalMilliseconds).Add("\n"u8);
+    public void WriteStart(AttemptId id, Trigger trigger, long revision, HistoryPolicy keep) =>
+        Add("S\t"u8).Add(id).AddField((int)trigger).AddField(revision).AddField(keep.Keep).AddField((long?)keep.MaxAge?.TotalMilliseconds).Add("\n"u8);
 
-    public void Work(AttemptId id, ProcessIdentity process) => Add("P\t"u8).Add(id).Field(process.Pid).Field(process.Started).Add("\n"u8);
+    public void WriteProcessId(AttemptId id, ProcessIdentity process) => Add("P\t"u8).Add(id).AddField(process.Pid).AddField(process.Started).Add("\n"u8);
 
-    public void End(AttemptId id, AttemptResult result) => Add("E\t"u8).Add(id)
-        .Field((int)result.Outcome).Field(result.ExitCode).Field(result.FinishedAt.ToUnixTimeMilliseconds())
+    public void WriteResult(AttemptId id, AttemptResult result) => Add("E\t"u8).Add(id)
+        .AddField((int)result.Outcome).AddField(result.ExitCode).AddField(result.FinishedAt.ToUnixTimeMilliseconds())
         .Add("\t"u8).Add(Uri.EscapeDataString(result.Reason)).Add("\n"u8);
 
     /// <summary>Writes that the scheduler and the history have acknowledged an attempt.</summary>
-    public void Settled(AttemptId id) => Add("A\t"u8).Add(id).Add("\n"u8);
+    public void WriteSettled(AttemptId id) => Add("A\t"u8).Add(id).Add("\n"u8);
 
     private StartWriter Add(AttemptId id)
     {
@@ -48,7 +48,7 @@ internal sealed class StartWriter
         return Add(id.Execution.Job.Value).Add(idTail.Text);
     }
 
-    private StartWriter Field(long? number)
+    private StartWriter AddField(long? number)
     {
         if (number is null) return Add("\t"u8).Add(StartLines.None);
         var room = bytes.GetSpan(1 + MaxDigits);

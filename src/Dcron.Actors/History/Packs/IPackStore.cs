@@ -19,7 +19,7 @@ public interface IPackStore
     Task<long?> HorizonAsync(CancellationToken cancel);
 
     /// <summary>Advances the horizon, never backwards. Releases without pack support then refuse the store.</summary>
-    Task ExtendAsync(long horizon, CancellationToken cancel);
+    Task ExtendHorizonAsync(long horizon, CancellationToken cancel);
 
     /// <summary>Lazily reads the packs that overlap a range, in descending order of <see cref="Pack.Last"/>.</summary>
     IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, CancellationToken cancel);
@@ -30,7 +30,7 @@ public interface IPackStore
     Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel);
 
     /// <summary>The due time through which results must be evicted to free space, or null if there is enough.</summary>
-    Task<long?> ExcessAsync(CancellationToken cancel);
+    Task<long?> FindEvictionCutoffAsync(CancellationToken cancel);
 }
 
 /// <summary>A store with one row per attempt and skip, plus the queries that <see cref="PackedHistory"/> needs. Its results exclude packs.</summary>
@@ -39,10 +39,10 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     IPackStore Packs { get; }
 
     /// <summary>The sort order of a search's results.</summary>
-    IComparer<ExecutionId> OrderOf(ExecutionQuery query);
+    IComparer<ExecutionId> GetSortOrder(ExecutionQuery query);
 
     /// <summary>Like <see cref="IExecutionStore.SearchAsync"/>, but matches an execution if any attempt has a requested outcome.</summary>
-    Task<Page<RecordedExecution>> CandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel);
+    Task<Page<RecordedExecution>> SearchCandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel);
 
     Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel);
 
@@ -56,13 +56,13 @@ public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
     {
         var summary = new SummaryBuilder(after, through);
         await ScanAsync(summary, cancel);
-        foreach (var execution in await ReadDueTimesAsync(summary.Wanted(), cancel)) summary.Add(execution);
+        foreach (var execution in await ReadDueTimesAsync(summary.GetExecutionsToLoad(), cancel)) summary.Add(execution);
         return summary.Build();
     }
 
     /// <summary>Lists the executions that have a row and were due in a range of Unix seconds.</summary>
     /// <param name="jobs">Null for all jobs.</param>
-    Task<HashSet<ExecutionId>> IdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel);
+    Task<HashSet<ExecutionId>> ListIdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel);
 
     /// <summary>For each given job that has skips, returns their count and the time of the oldest decision, in Unix milliseconds.</summary>
     Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(IReadOnlyCollection<JobId> jobs, CancellationToken cancel);

@@ -35,5 +35,5 @@ public static class Shelves
     public static int BucketOf(JobId job) => job.PartitionOf(Buckets);
 
     /// <summary>The shelf that records how far a bucket's jobs were trimmed.</summary>
-    public static int MarksOf(int bucket) => Log + 1 + bucket;
+    public static int GetTrimMarkShelf(int bucket) => Log + 1 + bucket;
 }

@@ -11,24 +11,24 @@ internal sealed class PackBuilder(long order) : IDisposable
     private int shelf, length;
     private long first, last;
 
-    public void Add(int to, scoped PackEntry entry)
+    public void Add(int targetShelf, scoped PackEntry entry)
     {
         var due = entry.Due;
-        if (to != shelf || Pack.SliceStart(due) != Pack.SliceStart(last) || length + entry.Bytes.Length > PackData.MaxLength) Close();
-        (shelf, first, last) = length == 0 ? (to, due, due) : (to, Math.Min(first, due), Math.Max(last, due));
+        if (targetShelf != shelf || Pack.SliceStart(due) != Pack.SliceStart(last) || length + entry.Bytes.Length > PackData.MaxLength) FinishPack();
+        (shelf, first, last) = length == 0 ? (targetShelf, due, due) : (targetShelf, Math.Min(first, due), Math.Max(last, due));
         entry.Bytes.CopyTo(buffer.AsSpan(length));
         length += entry.Bytes.Length;
     }
 
     public List<Pack> Build()
     {
-        Close();
+        FinishPack();
         return packs;
     }
 
     public void Dispose() => ArrayPool<byte>.Shared.Return(buffer);
 
-    private void Close()
+    private void FinishPack()
     {
         if (length > 0) packs.Add(new Pack(shelf, first, last, Random.Shared.NextInt64(), PackData.Compress(buffer.AsSpan(0, length), order + packs.Count)));
         length = 0;

@@ -11,24 +11,24 @@ internal static class PackData
     public const int MaxLength = 256 * 1024;
 
     private const byte Format = 1;
-    private const int Head = 13;
+    private const int HeaderLength = 13;
 
     /// <summary>The pack's write order. Of two entries for one attempt, the higher order wins, or the later entry within a pack.</summary>
-    public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(Checked(pack)[1..]);
+    public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(GetValidatedData(pack)[1..]);
 
-    public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(Checked(pack)[9..]);
+    public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(GetValidatedData(pack)[9..]);
 
     public static Entries EntriesOf(Pack pack) => new(pack);
 
     public static byte[] Compress(ReadOnlySpan<byte> entries, long order)
     {
-        var buffer = ArrayPool<byte>.Shared.Rent(Head + BrotliEncoder.GetMaxCompressedLength(entries.Length));
+        var buffer = ArrayPool<byte>.Shared.Rent(HeaderLength + BrotliEncoder.GetMaxCompressedLength(entries.Length));
         buffer[0] = Format;
         BinaryPrimitives.WriteInt64LittleEndian(buffer.AsSpan(1), order);
         BinaryPrimitives.WriteInt32LittleEndian(buffer.AsSpan(9), entries.Length);
-        if (!BrotliEncoder.TryCompress(entries, buffer.AsSpan(Head), out var length, quality: 1, window: 18))
+        if (!BrotliEncoder.TryCompress(entries, buffer.AsSpan(HeaderLength), out var length, quality: 1, window: 18))
             throw new InvalidOperationException($"{entries.Length} bytes of the history could not be compressed.");
-        var data = buffer[..(Head + length)];
+        var data = buffer[..(HeaderLength + length)];
         ArrayPool<byte>.Shared.Return(buffer);
         return data;
     }
@@ -36,19 +36,19 @@ internal static class PackData
     /// <returns>The decompressed length.</returns>
     public static int Decompress(Pack pack, Span<byte> to)
     {
-        if (!BrotliDecoder.TryDecompress(Checked(pack)[Head..], to, out var length) || length != LengthOf(pack)) throw Damaged(pack);
+        if (!BrotliDecoder.TryDecompress(GetValidatedData(pack)[HeaderLength..], to, out var length) || length != LengthOf(pack)) throw DamagedError(pack);
         // Brotli has no checksum. Readers trust the lengths in an entry, and one of zero would never end their loop.
         for (var rest = to[..length]; !rest.IsEmpty; rest = rest[new PackEntry(rest, 0).Bytes.Length..])
-            if (!PackEntry.IsWellFormed(rest)) throw Damaged(pack);
+            if (!PackEntry.IsWellFormed(rest)) throw DamagedError(pack);
         return length;
     }
 
-    private static ReadOnlySpan<byte> Checked(Pack pack) =>
-        pack.Data.Span is [Format, ..] and { Length: > Head } data && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxLength
+    private static ReadOnlySpan<byte> GetValidatedData(Pack pack) =>
+        pack.Data.Span is [Format, ..] and { Length: > HeaderLength } data && BinaryPrimitives.ReadUInt32LittleEndian(data[9..]) <= MaxLength
             ? data
-            : throw Damaged(pack);
+            : throw DamagedError(pack);
 
-    private static InvalidDataException Damaged(Pack pack) => new(
+    private static InvalidDataException DamagedError(Pack pack) => new(
         $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
         + "Restore the history from a backup, or delete that pack from the store.");
 

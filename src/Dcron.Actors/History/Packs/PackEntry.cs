@@ -11,8 +11,8 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 {
     public const int MaxLength = 2_048;
 
-    private const int Head = 9;
-    private const int LongestNode = 255;
+    private const int HeaderLength = 9;
+    private const int MaxNodeNameLength = 255;
     private const int TriggerBits = 0x0F, HasExitCode = 0x10, HasPlanned = 0x20, HasToStart = 0x40, Tombstone = 0x80;
 
     public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
@@ -24,20 +24,20 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public int Bucket => Bytes[8];
 
-    public ReadOnlySpan<byte> Job => Bytes.Slice(Head, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
+    public ReadOnlySpan<byte> Job => Bytes.Slice(HeaderLength, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
 
-    public ReadOnlySpan<byte> Node => Bytes.Slice(Head + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
+    public ReadOnlySpan<byte> Node => Bytes.Slice(HeaderLength + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
 
     /// <summary>Whether the record may have the same id and <see cref="Evidence"/> score as a packed result. The packs must then record which one is later.</summary>
-    public static bool Concerns(AttemptRecord record) =>
+    public static bool AffectsPacks(AttemptRecord record) =>
         record is { Id: { Number: 1, Execution.Suffix: "" or null }, Result: { Outcome: not Outcome.Lost, StartedAt: not null }, Output: "" }
-        && record.Id.Node.Length <= LongestNode && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
+        && record.Id.Node.Length <= MaxNodeNameLength && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
 
     /// <summary>False if the record can be packed, which costs the store almost nothing.</summary>
-    public static bool NeedsRow(AttemptRecord record) => !(Concerns(record) && IsPlain(record));
+    public static bool NeedsRow(AttemptRecord record) => !(AffectsPacks(record) && IsPackable(record));
 
-    /// <summary>Whether an entry can represent the whole record, given that <see cref="Concerns"/> is true.</summary>
-    public static bool IsPlain(AttemptRecord record) => record is
+    /// <summary>Whether an entry can represent the whole record, given that <see cref="AffectsPacks"/> is true.</summary>
+    public static bool IsPackable(AttemptRecord record) => record is
     {
         Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
         Result: { Outcome: Outcome.Succeeded, Reason: "" },
@@ -48,13 +48,13 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
     /// <summary>Whether the bytes begin with an entry whose lengths are consistent.</summary>
     public static bool IsWellFormed(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.Length < Head) return false;
+        if (bytes.Length < HeaderLength) return false;
         var length = BinaryPrimitives.ReadUInt16LittleEndian(bytes);
         var names = BinaryPrimitives.ReadUInt16LittleEndian(bytes[2..]) + BinaryPrimitives.ReadUInt16LittleEndian(bytes[4..]);
-        return length <= Math.Min(bytes.Length, MaxLength) && Head + names < length;
+        return length <= Math.Min(bytes.Length, MaxLength) && HeaderLength + names < length;
     }
 
-    public static InvalidDataException Damaged() => new("An entry in a pack of the history is damaged. Restore the history from a backup.");
+    public static InvalidDataException DamagedError() => new("An entry in a pack of the history is damaged. Restore the history from a backup.");
 
     /// <summary>Writes a packable result, or a tombstone for any other.</summary>
     /// <returns>The number of bytes written.</returns>
@@ -63,35 +63,35 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
         var (execution, result) = (record.Id.Execution, record.Result);
         var due = execution.Due.ToUnixTimeSeconds();
         var (toStart, started) = (record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000, result.StartedAt!.Value.ToUnixTimeMilliseconds());
-        var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[Head..]);
-        var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(Head + job)..]);
-        var at = Head + job + node;
-        Write(record.Revision, to, ref at);
-        Write(result.ExitCode ?? 0, to, ref at);
-        Write(record.PlannedAt?.ToUnixTimeMilliseconds() - (due * 1000) ?? 0, to, ref at);
-        Write(toStart - (due * 1000), to, ref at);
-        Write(started - toStart, to, ref at);
-        Write(result.FinishedAt.ToUnixTimeMilliseconds() - started, to, ref at);
-        if (result.Usage is { } usage) Write((long)usage.Cpu.TotalMilliseconds, to, ref at);
-        if (result.Usage?.PeakMemory is { } peak) Write(peak, to, ref at);
+        var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[HeaderLength..]);
+        var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(HeaderLength + job)..]);
+        var at = HeaderLength + job + node;
+        WriteVarint(record.Revision, to, ref at);
+        WriteVarint(result.ExitCode ?? 0, to, ref at);
+        WriteVarint(record.PlannedAt?.ToUnixTimeMilliseconds() - (due * 1000) ?? 0, to, ref at);
+        WriteVarint(toStart - (due * 1000), to, ref at);
+        WriteVarint(started - toStart, to, ref at);
+        WriteVarint(result.FinishedAt.ToUnixTimeMilliseconds() - started, to, ref at);
+        if (result.Usage is { } usage) WriteVarint((long)usage.Cpu.TotalMilliseconds, to, ref at);
+        if (result.Usage?.PeakMemory is { } peak) WriteVarint(peak, to, ref at);
 
         BinaryPrimitives.WriteUInt16LittleEndian(to, (ushort)at);
         BinaryPrimitives.WriteUInt16LittleEndian(to[2..], (ushort)job);
         BinaryPrimitives.WriteUInt16LittleEndian(to[4..], (ushort)node);
-        to[6] = (byte)((IsPlain(record) ? (int)record.Trigger : Tombstone)
+        to[6] = (byte)((IsPackable(record) ? (int)record.Trigger : Tombstone)
             | (result.ExitCode is null ? 0 : HasExitCode) | (record.PlannedAt is null ? 0 : HasPlanned) | (record.ToStartAt is null ? 0 : HasToStart));
         to[7] = (byte)(due - Pack.SliceStart(due));
         to[8] = (byte)Shelves.BucketOf(execution.Job);
         return at;
     }
 
-    public PackedEnd Read(JobId job, string node, long order)
+    public PackedResult Read(JobId job, string node, long order)
     {
-        var (flags, at) = (Bytes[6], Head + Job.Length + Node.Length);
-        var (revision, exitCode) = (Read(ref at), (int)Read(ref at));
-        var (planned, toStart) = ((Due * 1000) + Read(ref at), (Due * 1000) + Read(ref at));
-        var started = toStart + Read(ref at);
-        return new PackedEnd
+        var (flags, at) = (Bytes[6], HeaderLength + Job.Length + Node.Length);
+        var (revision, exitCode) = (ReadVarint(ref at), (int)ReadVarint(ref at));
+        var (planned, toStart) = ((Due * 1000) + ReadVarint(ref at), (Due * 1000) + ReadVarint(ref at));
+        var started = toStart + ReadVarint(ref at);
+        return new PackedResult
         {
             Job = job,
             Due = Due,
@@ -101,33 +101,33 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
             Trigger = (Trigger)(flags & TriggerBits),
             Revision = revision,
             ExitCode = (flags & HasExitCode) == 0 ? null : exitCode,
-            Planned = (flags & HasPlanned) == 0 ? null : Instant(planned),
-            ToStart = (flags & HasToStart) == 0 ? null : Instant(toStart),
-            Started = Instant(started),
-            Finished = Instant(started + Read(ref at)),
-            Usage = at < Bytes.Length ? new ResourceUsage(Duration(Read(ref at)), at < Bytes.Length ? Read(ref at) : null) : null,
+            Planned = (flags & HasPlanned) == 0 ? null : ValidateInstant(planned),
+            ToStart = (flags & HasToStart) == 0 ? null : ValidateInstant(toStart),
+            Started = ValidateInstant(started),
+            Finished = ValidateInstant(started + ReadVarint(ref at)),
+            Usage = at < Bytes.Length ? new ResourceUsage(ToDuration(ReadVarint(ref at)), at < Bytes.Length ? ReadVarint(ref at) : null) : null,
         };
     }
 
-    private static long Instant(long millis) =>
-        millis is >= Pack.Earliest * 1000 and < (Pack.Latest + 1) * 1000 ? millis : throw Damaged();
+    private static long ValidateInstant(long millis) =>
+        millis is >= Pack.Earliest * 1000 and < (Pack.Latest + 1) * 1000 ? millis : throw DamagedError();
 
-    private static TimeSpan Duration(long millis) =>
-        millis is > -Pack.Latest * 1000 and < Pack.Latest * 1000 ? TimeSpan.FromMilliseconds(millis) : throw Damaged();
+    private static TimeSpan ToDuration(long millis) =>
+        millis is > -Pack.Latest * 1000 and < Pack.Latest * 1000 ? TimeSpan.FromMilliseconds(millis) : throw DamagedError();
 
-    private static void Write(long number, Span<byte> to, ref int at)
+    private static void WriteVarint(long number, Span<byte> to, ref int at)
     {
         var rest = (ulong)((number << 1) ^ (number >> 63));
         for (; rest >= 0x80; rest >>= 7) to[at++] = (byte)(rest | 0x80);
         to[at++] = (byte)rest;
     }
 
-    private long Read(ref int at)
+    private long ReadVarint(ref int at)
     {
         var number = 0UL;
         for (var shift = 0; ; shift += 7)
         {
-            if (at == Bytes.Length) throw Damaged();
+            if (at == Bytes.Length) throw DamagedError();
             number |= (Bytes[at] & 0x7FUL) << shift;
             if (Bytes[at++] < 0x80) return (long)(number >> 1) ^ -(long)(number & 1);
         }

@@ -12,21 +12,21 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     /// <summary>Reserves order values after each write for the packs that it is folded into.</summary>
     private const long OrderStep = 1_024;
 
-    private readonly Lock counting = new();
+    private readonly Lock gate = new();
     private long order;
     private (int Packs, long Length) unfolded;
 
     /// <summary>Counts only this node's writes. Other nodes trigger their own folds.</summary>
     public bool IsFull => unfolded.Packs >= IPackStore.MaxReplaced || unfolded.Length >= FoldAtLength;
 
-    /// <param name="records">Records for which <see cref="PackEntry.Concerns"/> is true, in arrival order.</param>
+    /// <param name="records">Records for which <see cref="PackEntry.AffectsPacks"/> is true, in arrival order.</param>
     public Task AppendAsync(List<AttemptRecord> records, CancellationToken cancel)
     {
         List<Pack> packs;
-        lock (counting)
+        lock (gate)
         {
             order = Math.Max(order + OrderStep, clock.GetUtcNow().UtcTicks);
-            packs = Packed(records, order);
+            packs = BuildLogPacks(records, order);
             order += packs.Count;
             unfolded = (unfolded.Packs + packs.Count, unfolded.Length + packs.Sum(PackData.LengthOf));
         }
@@ -38,11 +38,11 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     {
         var log = await store.ReadAsync(Shelves.Log, Pack.Earliest, Pack.Latest, cancel).ToListAsync(cancel);
         foreach (var some in log.OrderBy(PackData.OrderOf).GroupBy(p => Pack.SliceStart(p.Last)).SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced)))
-            if (!await store.ReplaceAsync(some, ByBucket(some), cancel)) break; // Another node is folding.
-        lock (counting) unfolded = default;
+            if (!await store.ReplaceAsync(some, BuildBucketPacks(some), cancel)) break; // Another node is folding.
+        lock (gate) unfolded = default;
     }
 
-    private static List<Pack> Packed(List<AttemptRecord> records, long order)
+    private static List<Pack> BuildLogPacks(List<AttemptRecord> records, long order)
     {
         static long SliceOf(AttemptRecord record) => Pack.SliceStart(record.Id.Execution.Due.ToUnixTimeSeconds());
         var slice = SliceOf(records[0]);
@@ -53,7 +53,7 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
         return builder.Build();
     }
 
-    private static List<Pack> ByBucket(Pack[] log)
+    private static List<Pack> BuildBucketPacks(Pack[] log)
     {
         var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.LengthOf));
         var (length, slice) = (0, Pack.SliceStart(log[0].Last));

@@ -10,15 +10,15 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
     private readonly PackedNames names = new(jobs);
 
     /// <summary>Results by bucket, due time and job, buffered while unread packs may hold more entries for them.</summary>
-    private readonly SortedList<long, Dictionary<int, PackedEnd>>?[] open = new SortedList<long, Dictionary<int, PackedEnd>>?[Shelves.Buckets];
+    private readonly SortedList<long, Dictionary<int, PackedResult>>?[] buffered = new SortedList<long, Dictionary<int, PackedResult>>?[Shelves.Buckets];
 
     /// <summary>The earliest due time to read. A caller that has found enough may raise it.</summary>
     public long From { get; set; } = from;
 
     /// <summary>Finds the packed results of these executions.</summary>
-    public static async Task<Dictionary<ExecutionId, PackedEnd>> FindAsync(IPackStore store, IEnumerable<ExecutionId> ids, CancellationToken cancel)
+    public static async Task<Dictionary<ExecutionId, PackedResult>> FindAsync(IPackStore store, IEnumerable<ExecutionId> ids, CancellationToken cancel)
     {
-        var found = new Dictionary<ExecutionId, PackedEnd>();
+        var found = new Dictionary<ExecutionId, PackedResult>();
         var wanted = ids.Where(id => id.Suffix == "").ToHashSet();
         foreach (var near in wanted.Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds())).GroupBy(id => Pack.SliceStart(id.Due)))
         {
@@ -32,48 +32,48 @@ internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long 
     }
 
     /// <summary>Yields each execution once, with the newest due time first within a bucket.</summary>
-    public IAsyncEnumerable<PackedEnd> ReadAsync(CancellationToken cancel) => ReadAsync(_ => (From, through), cancel);
+    public IAsyncEnumerable<PackedResult> ReadAsync(CancellationToken cancel) => ReadAsync(_ => (From, through), cancel);
 
-    private async IAsyncEnumerable<PackedEnd> ReadAsync(Func<int, (long From, long Through)> rangeOf, [EnumeratorCancellation] CancellationToken cancel)
+    private async IAsyncEnumerable<PackedResult> ReadAsync(Func<int, (long From, long Through)> rangeOf, [EnumeratorCancellation] CancellationToken cancel)
     {
         if (From > through) yield break;
-        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel)) Open(pack);
+        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel)) BufferEntries(pack);
         foreach (var bucket in names.Buckets)
         {
             var range = rangeOf(bucket);
             await foreach (var pack in store.ReadAsync(bucket, range.From, range.Through, cancel))
             {
-                foreach (var end in Close(bucket, after: pack.Last)) yield return end;
+                foreach (var end in TakeCompleted(bucket, after: pack.Last)) yield return end;
                 if (pack.Last < From) break;
-                Open(pack);
+                BufferEntries(pack);
             }
 
-            foreach (var end in Close(bucket, after: long.MinValue)) yield return end;
-            open[bucket] = null;
+            foreach (var end in TakeCompleted(bucket, after: long.MinValue)) yield return end;
+            buffered[bucket] = null;
         }
     }
 
-    private void Open(Pack pack)
+    private void BufferEntries(Pack pack)
     {
         var order = PackData.OrderOf(pack);
         foreach (var entry in PackData.EntriesOf(pack))
         {
-            if (entry.Due < From || entry.Due > through || names.JobOf(entry) is not (>= 0 and var job)) continue;
-            var seconds = open[entry.Bucket] ??= [];
+            if (entry.Due < From || entry.Due > through || names.GetJobIndex(entry) is not (>= 0 and var job)) continue;
+            var seconds = buffered[entry.Bucket] ??= [];
             if (!seconds.TryGetValue(entry.Due, out var second)) seconds[entry.Due] = second = [];
             ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(second, job, out _);
-            var end = entry.Read(names.Jobs[job], names.NodeOf(entry), order);
-            end.Other = known;
+            var end = entry.Read(names.Jobs[job], names.GetNodeName(entry), order);
+            end.Previous = known;
             known = end;
         }
     }
 
-    private IEnumerable<PackedEnd> Close(int bucket, long after)
+    private IEnumerable<PackedResult> TakeCompleted(int bucket, long after)
     {
-        while (open[bucket] is { Keys: [.., var due] } seconds && due > after && due >= From)
+        while (buffered[bucket] is { Keys: [.., var due] } seconds && due > after && due >= From)
         {
             foreach (var end in seconds[due].Values)
-                if (end.Counts) yield return end;
+                if (end.HasValidResult) yield return end;
             seconds.Remove(due);
         }
     }

@@ -16,7 +16,7 @@ public sealed partial class PackedHistory
             ? await new PackScan(packs, [id.Job], due, due).ReadAsync(cancel).FirstOrDefaultAsync(cancel)
             : null;
         var inRows = await rows.FindAsync(id, cancel);
-        return packed?.With(inRows) ?? inRows;
+        return packed?.MergeWith(inRows) ?? inRows;
     }
 
     public async Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
@@ -27,8 +27,8 @@ public sealed partial class PackedHistory
         var packed = await new PackScan(packs, [job], Pack.Earliest, behind?.Due.ToUnixTimeSeconds() ?? Pack.Latest).ReadAsync(cancel)
             .Where(end => behind?.Precedes(end.Id) != false).Take(limit + 1).ToListAsync(cancel);
         var page = await rows.ListAsync(job, cursor, limit, cancel);
-        var all = (await JoinAsync(packed, page.Items, cancel)).OrderByDescending(e => e.Id, OldestFirst).ToList();
-        return new Page<RecordedExecution>([.. all.Take(limit)], all.Count > limit ? ExecutionCursor.Behind(all[limit - 1].Id).ToString() : page.Next);
+        var all = (await MergeAsync(packed, page.Items, cancel)).OrderByDescending(e => e.Id, OldestFirst).ToList();
+        return new Page<RecordedExecution>([.. all.Take(limit)], all.Count > limit ? ExecutionCursor.After(all[limit - 1].Id).ToString() : page.Next);
     }
 
     public async Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
@@ -41,23 +41,23 @@ public sealed partial class PackedHistory
         var range = await rows.ReadRangeAsync(job, after, through, cancel);
         return range with
         {
-            Executions = [.. (await JoinAsync(packed, range.Executions, cancel)).OrderBy(e => e.Id, OldestFirst).Take(most)],
-            TrimmedThrough = new[] { range.TrimmedThrough, await TrimMarks.OfAsync(packs, job, cancel) }.Max(),
+            Executions = [.. (await MergeAsync(packed, range.Executions, cancel)).OrderBy(e => e.Id, OldestFirst).Take(most)],
+            TrimmedThrough = new[] { range.TrimmedThrough, await TrimMarks.ReadForJobAsync(packs, job, cancel) }.Max(),
         };
     }
 
-    private async Task<IEnumerable<RecordedExecution>> JoinAsync(IEnumerable<PackedEnd> packed, IEnumerable<RecordedExecution> inRows, CancellationToken cancel)
+    private async Task<IEnumerable<RecordedExecution>> MergeAsync(IEnumerable<PackedResult> packed, IEnumerable<RecordedExecution> inRows, CancellationToken cancel)
     {
         var all = inRows.ToDictionary(e => e.Id);
-        foreach (var end in packed) all[end.Id] = await WithoutOutputAsync(end, hasRows: all.ContainsKey(end.Id), cancel);
+        foreach (var end in packed) all[end.Id] = await MergeWithoutOutputAsync(end, hasRows: all.ContainsKey(end.Id), cancel);
         return all.Values;
     }
 
     // Few packed executions also have rows, and only until their job's next trim.
-    private async ValueTask<RecordedExecution> WithoutOutputAsync(PackedEnd packed, bool hasRows, CancellationToken cancel)
+    private async ValueTask<RecordedExecution> MergeWithoutOutputAsync(PackedResult packed, bool hasRows, CancellationToken cancel)
     {
-        if (!hasRows) return packed.With(null);
-        var whole = packed.With(await rows.FindAsync(packed.Id, cancel));
+        if (!hasRows) return packed.MergeWith(null);
+        var whole = packed.MergeWith(await rows.FindAsync(packed.Id, cancel));
         return whole with { Attempts = [.. whole.Attempts.Select(a => a with { Output = "" })] };
     }
 }

@@ -12,19 +12,19 @@ public sealed partial class PackedHistory
 
     // Trimming a job scans its bucket, which then gets a cooldown that limits trimming to 5% of a core. Below about 8 million packed results, the cooldown ends before the next minute's plan.
     private const int SweptBytesPerSecond = 20_000;
-    private const int LongestRestSeconds = 3_600;
+    private const int MaxCooldownSeconds = 3_600;
 
     // The old results that each job keeps when packs exceed the size limit. Each number is tried in turn until enough space is free.
-    private static readonly int[] SparedRuns = [10, 1, 0];
+    private static readonly int[] EvictionKeepCounts = [10, 1, 0];
 
-    private readonly long[] restsUntil = new long[Shelves.Buckets];
+    private readonly long[] cooldownEnds = new long[Shelves.Buckets];
     private HistoryEviction? packEviction;
 
     public HistoryEviction? LastEviction => new[] { rows.LastEviction, packEviction }.MaxBy(eviction => eviction?.At);
 
-    public string LowSpace => rows.LowSpace;
+    public string LowSpaceWarning => rows.LowSpaceWarning;
 
-    public bool RestsFromTrimming(JobId job) => clock.GetTimestamp() < restsUntil[Shelves.BucketOf(job)];
+    public bool ShouldPostponeTrimming(JobId job) => clock.GetTimestamp() < cooldownEnds[Shelves.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
@@ -32,15 +32,15 @@ public sealed partial class PackedHistory
         var (more, done) = (new HashSet<JobId>(), new HashSet<JobId>());
         foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
         {
-            var sweep = await SweepAsync(bucket.Key, bucket, Pack.Latest, job => Retention.Of(jobs[job], now), cancel);
-            restsUntil[bucket.Key] = clock.GetTimestamp() + (Math.Min(sweep.Length / SweptBytesPerSecond, LongestRestSeconds) * clock.TimestampFrequency);
+            var sweep = await SweepAsync(bucket.Key, bucket, Pack.Latest, job => Retention.FromPolicy(jobs[job], now), cancel);
+            cooldownEnds[bucket.Key] = clock.GetTimestamp() + (Math.Min(sweep.ScannedBytes / SweptBytesPerSecond, MaxCooldownSeconds) * clock.TimestampFrequency);
             foreach (var some in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
                 more.UnionWith(await rows.TrimThroughAsync(some, most, cancel));
 
             // Count skips in one query. Trimming rows job by job would usually find nothing, and cost more than everything else.
             var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
-            bool LosesSkips(SweptJob j) => skips.TryGetValue(j.Job, out var of) && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
-            done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !LosesSkips(j)).Select(j => j.Job));
+            bool HasExpiredSkips(SweptJob j) => skips.TryGetValue(j.Job, out var of) && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
+            done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !HasExpiredSkips(j)).Select(j => j.Job));
         }
 
         foreach (var some in jobs.Where(job => !done.Contains(job.Key)).Chunk(JobsPerTransaction))
@@ -55,14 +55,14 @@ public sealed partial class PackedHistory
         return await rows.TrimOlderAsync(before, most, cancel);
     }
 
-    public async Task TidyAsync(CancellationToken cancel)
+    public async Task RunMaintenanceAsync(CancellationToken cancel)
     {
-        await rows.TidyAsync(cancel);
+        await rows.RunMaintenanceAsync(cancel);
         if (await packs.HorizonAsync(cancel) is null) return;
         await FoldAsync(cancel);
-        foreach (var spared in SparedRuns)
+        foreach (var spared in EvictionKeepCounts)
         {
-            if (packs.Limit is not { } limit || await packs.ExcessAsync(cancel) is not { } through) return;
+            if (packs.Limit is not { } limit || await packs.FindEvictionCutoffAsync(cancel) is not { } through) return;
             await SweepAllAsync(through, new Retention(spared, long.MinValue, long.MinValue), cancel);
             packEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
         }
@@ -81,14 +81,14 @@ public sealed partial class PackedHistory
 
     private async Task<PackSweep> SweepAsync(int bucket, IEnumerable<JobId>? jobs, long through, Func<JobId, Retention> retentionOf, CancellationToken cancel)
     {
-        await rearranging.WaitAsync(cancel);
+        await rewriteLock.WaitAsync(cancel);
         try
         {
             for (var turn = 0; turn < MaxSweeps; turn++)
             {
                 var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
-                if (!await sweep.TryAsync(cancel)) continue;
-                if (sweep.LogRewritten > MaxLogRewritten) await log.FoldAsync(cancel);
+                if (!await sweep.TrySweepAsync(cancel)) continue;
+                if (sweep.RewrittenLogBytes > MaxLogRewritten) await log.FoldAsync(cancel);
                 return sweep;
             }
 
@@ -96,7 +96,7 @@ public sealed partial class PackedHistory
         }
         finally
         {
-            rearranging.Release();
+            rewriteLock.Release();
         }
     }
 }

@@ -6,17 +6,17 @@ namespace Dcron.Actors.History.Packs;
 public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : IExecutionStore, IAsyncDisposable
 {
     /// <summary>Under high load, the horizon stays between one and two of these margins ahead of the results.</summary>
-    private const int Ahead = 60;
+    private const int HorizonMarginSeconds = 60;
 
     // One write costs as much as several hundred packed results, so small writes are throttled while their senders batch.
-    private const int SmallWrite = 1_000;
-    private static readonly TimeSpan Distance = TimeSpan.FromMilliseconds(100);
+    private const int SmallWriteThreshold = 1_000;
+    private static readonly TimeSpan MinWriteInterval = TimeSpan.FromMilliseconds(100);
 
     private readonly IPackStore packs = rows.Packs;
     private readonly PackLog log = new(rows.Packs, clock);
 
     /// <summary>Serializes folds and sweeps, which would otherwise conflict and retry.</summary>
-    private readonly SemaphoreSlim rearranging = new(1);
+    private readonly SemaphoreSlim rewriteLock = new(1);
 
     /// <summary>The horizon as last read. Another node may have advanced it.</summary>
     private long knownHorizon = long.MinValue;
@@ -39,58 +39,58 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
-        await MoveHorizonAsync(attempts, cancel);
+        await AdvanceHorizonAsync(attempts, cancel);
         var (forRows, forPacks) = (new List<AttemptRecord>(), new List<AttemptRecord>(attempts.Count));
         foreach (var attempt in attempts)
         {
-            var hasEntry = attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon && PackEntry.Concerns(attempt);
+            var hasEntry = attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon && PackEntry.AffectsPacks(attempt);
             if (hasEntry) forPacks.Add(attempt);
-            if (!hasEntry || !PackEntry.IsPlain(attempt)) forRows.Add(attempt);
+            if (!hasEntry || !PackEntry.IsPackable(attempt)) forRows.Add(attempt);
         }
 
         // Write rows first, because a tombstone implies that its row exists.
         if (forRows.Count + skips.Count > 0) await rows.WriteAsync(forRows, skips, cancel);
         if (forPacks.Count == 0) return;
         if (log.IsFull) await FoldAsync(cancel);
-        if (attempts.Count < SmallWrite && forRows.Count + skips.Count == 0) await KeepDistanceAsync(cancel);
+        if (attempts.Count < SmallWriteThreshold && forRows.Count + skips.Count == 0) await ThrottleWritesAsync(cancel);
         lastAppend = clock.GetTimestamp();
         await log.AppendAsync(forPacks, cancel);
     }
 
     public ValueTask DisposeAsync()
     {
-        rearranging.Dispose();
+        rewriteLock.Dispose();
         return rows.DisposeAsync();
     }
 
-    private async Task MoveHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
+    private async Task AdvanceHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
     {
         var (plain, latest) = (0, long.MinValue);
-        foreach (var attempt in attempts.Where(PackEntry.Concerns))
+        foreach (var attempt in attempts.Where(PackEntry.AffectsPacks))
         {
             latest = Math.Max(latest, attempt.Id.Execution.Due.ToUnixTimeSeconds());
-            if (PackEntry.IsPlain(attempt)) plain++;
+            if (PackEntry.IsPackable(attempt)) plain++;
         }
 
         if (latest > knownHorizon) knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
-        if (plain == 0 || Rule?.Packs(plain, HasPacks) != true || latest + Ahead < knownHorizon) return;
-        await packs.ExtendAsync(latest + (2 * Ahead), cancel);
-        knownHorizon = latest + (2 * Ahead);
+        if (plain == 0 || Rule?.ShouldPack(plain, HasPacks) != true || latest + HorizonMarginSeconds < knownHorizon) return;
+        await packs.ExtendHorizonAsync(latest + (2 * HorizonMarginSeconds), cancel);
+        knownHorizon = latest + (2 * HorizonMarginSeconds);
     }
 
-    private Task KeepDistanceAsync(CancellationToken cancel) =>
-        lastAppend is { } last && Distance - clock.GetElapsedTime(last) is { Ticks: > 0 } left ? Task.Delay(left, clock, cancel) : Task.CompletedTask;
+    private Task ThrottleWritesAsync(CancellationToken cancel) =>
+        lastAppend is { } last && MinWriteInterval - clock.GetElapsedTime(last) is { Ticks: > 0 } left ? Task.Delay(left, clock, cancel) : Task.CompletedTask;
 
     private async Task FoldAsync(CancellationToken cancel)
     {
-        await rearranging.WaitAsync(cancel);
+        await rewriteLock.WaitAsync(cancel);
         try
         {
             await log.FoldAsync(cancel);
         }
         finally
         {
-            rearranging.Release();
+            rewriteLock.Release();
         }
     }
 }

@@ -19,9 +19,9 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     private Task<bool>? allRead;
 
     /// <summary>Creates the rule for a cluster member's history.</summary>
-    public static PackingRule In(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) => new(
+    public static PackingRule ForCluster(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) => new(
         above,
-        async () => formats?.AllAdmit(StoreFormat.V2) != false && await AllReadPacksAsync([.. Cluster.Get(system).State.Members
+        async () => formats?.AllMembersAccept(StoreFormat.V2) != false && await AllReadPacksAsync([.. Cluster.Get(system).State.Members
             .Where(member => member.HasRole(NodeRoles.Scheduler))
             .Select(member => system.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName))]),
         clock);
@@ -40,10 +40,10 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     }
 
     /// <summary>Counts a write's packable results and decides whether to pack. It never waits for other nodes.</summary>
-    internal bool Packs(int ends, bool hasPacks)
+    internal bool ShouldPack(int results, bool hasPacks)
     {
         if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds) (windowStart, count, allRead) = (clock.GetTimestamp(), 0, null);
-        count += ends;
+        count += results;
         return count > (long)above * WindowSeconds && (hasPacks || (allRead ??= allReadPacks()) is { IsCompletedSuccessfully: true, Result: true });
     }
 }

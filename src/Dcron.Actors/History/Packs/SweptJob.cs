@@ -8,7 +8,7 @@ namespace Dcron.Actors.History.Packs;
 /// <summary>Keeps the newest <c>Keep</c> executions, except attempts that were both due before <c>DueBefore</c> (Unix seconds) and finished before <c>EndedBefore</c> (Unix milliseconds).</summary>
 internal readonly record struct Retention(int Keep, long DueBefore, long EndedBefore)
 {
-    public static Retention Of(HistoryPolicy policy, DateTimeOffset now) => policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
+    public static Retention FromPolicy(HistoryPolicy policy, DateTimeOffset now) => policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
         ? new(policy.Keep, (now - age).ToUnixTimeSeconds(), (now - age).ToUnixTimeMilliseconds())
         : new(policy.Keep, long.MinValue, long.MinValue);
 }
@@ -19,8 +19,8 @@ internal sealed class SweptJob(JobId job, Retention retention)
     private readonly Dictionary<long, ulong> dueBits = [];
     private readonly HashSet<long> tombstones = [];
     private readonly HashSet<long> alsoInRows = [];
-    private readonly Dictionary<long, PackedEnd> read = [];
-    private readonly HashSet<(long Due, string Node)> leaving = [];
+    private readonly Dictionary<long, PackedResult> decoded = [];
+    private readonly HashSet<(long Due, string Node)> removed = [];
     private long excessThrough = long.MinValue;
 
     public JobId Job => job;
@@ -37,10 +37,10 @@ internal sealed class SweptJob(JobId job, Retention retention)
     public long ReadThrough { get; private set; } = long.MinValue;
 
     /// <summary>The last due time whose entries may be removed.</summary>
-    public long LeavesThrough => Math.Max(ReadThrough, excessThrough);
+    public long RemoveThrough => Math.Max(ReadThrough, excessThrough);
 
     /// <summary>The latest due time that is deleted from packs.</summary>
-    public long? Deleted { get; private set; }
+    public long? DeletedThrough { get; private set; }
 
     public void Count(PackEntry entry)
     {
@@ -50,21 +50,21 @@ internal sealed class SweptJob(JobId job, Retention retention)
     }
 
     /// <summary>Applies the retention count to the executions in packs and rows together, newest first.</summary>
-    public void CountOff(IEnumerable<ExecutionId> inRows)
+    public void ApplyRetentionCount(IEnumerable<ExecutionId> inRows)
     {
         var rows = new Queue<ExecutionId>(inRows.OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal));
         HasOldRow = rows.Any(id => id.Due.ToUnixTimeSeconds() < retention.DueBefore);
         var room = retention.Keep;
-        foreach (var due in NewestFirst())
+        foreach (var due in GetDueTimesNewestFirst())
         {
             if (CountRowsFrom(due))
             {
                 alsoInRows.Add(due);
                 ReadThrough = Math.Max(ReadThrough, due);
             }
-            else if (--room < 0 && Deleted is null)
+            else if (--room < 0 && DeletedThrough is null)
             {
-                Deleted = excessThrough = due;
+                DeletedThrough = excessThrough = due;
             }
         }
 
@@ -86,30 +86,30 @@ internal sealed class SweptJob(JobId job, Retention retention)
     public void Read(PackEntry entry, PackedNames names, long order)
     {
         if (entry.Due >= retention.DueBefore && !tombstones.Contains(entry.Due) && !alsoInRows.Contains(entry.Due)) return;
-        var end = entry.Read(job, names.NodeOf(entry), order);
-        end.Other = read.GetValueOrDefault(end.Due);
-        read[end.Due] = end;
+        var end = entry.Read(job, names.GetNodeName(entry), order);
+        end.Previous = decoded.GetValueOrDefault(end.Due);
+        decoded[end.Due] = end;
     }
 
     /// <summary>Decides which decoded entries to remove.</summary>
     /// <returns>The results to move to rows because their execution already has one. Otherwise a superseded record would reappear when the winning one is deleted.</returns>
-    public List<AttemptRecord> Decide()
+    public List<AttemptRecord> DecideRemovals()
     {
-        foreach (var end in read.Values.SelectMany(execution => execution.Latest()))
+        foreach (var end in decoded.Values.SelectMany(execution => execution.GetLatestPerNode()))
         {
             var staysInRows = end.IsTombstone || alsoInRows.Contains(end.Due);
             var isOld = end.Due < retention.DueBefore && end.Finished < retention.EndedBefore;
-            if (staysInRows || isOld) leaving.Add((end.Due, end.Node));
-            if (!staysInRows && isOld) Deleted = Math.Max(Deleted ?? end.Due, end.Due);
+            if (staysInRows || isOld) removed.Add((end.Due, end.Node));
+            if (!staysInRows && isOld) DeletedThrough = Math.Max(DeletedThrough ?? end.Due, end.Due);
         }
 
-        return [.. alsoInRows.SelectMany(due => read[due].Records())];
+        return [.. alsoInRows.SelectMany(due => decoded[due].ToRecords())];
     }
 
-    public bool Leaves(PackEntry entry, PackedNames names) =>
-        entry.Due <= excessThrough || (entry.Due <= ReadThrough && leaving.Contains((entry.Due, names.NodeOf(entry))));
+    public bool ShouldRemove(PackEntry entry, PackedNames names) =>
+        entry.Due <= excessThrough || (entry.Due <= ReadThrough && removed.Contains((entry.Due, names.GetNodeName(entry))));
 
-    private IEnumerable<long> NewestFirst()
+    private IEnumerable<long> GetDueTimesNewestFirst()
     {
         foreach (var word in dueBits.Keys.OrderDescending())
             for (var bits = dueBits[word]; bits != 0; bits ^= 1UL << BitOperations.Log2(bits)) yield return (word << 6) + BitOperations.Log2(bits);

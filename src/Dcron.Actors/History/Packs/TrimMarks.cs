@@ -8,15 +8,15 @@ internal static class TrimMarks
     /// <summary>Jobs per pack, which keeps it far below etcd's size limit. Further jobs go into another pack.</summary>
     private const int MaxJobs = 1_000;
 
-    public static async Task<DateTimeOffset?> OfAsync(IPackStore store, JobId job, CancellationToken cancel) =>
+    public static async Task<DateTimeOffset?> ReadForJobAsync(IPackStore store, JobId job, CancellationToken cancel) =>
         (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(
-            pack => Marks(pack).TryGetValue(job.Value, out var due) ? DateTimeOffset.FromUnixTimeSeconds(due) : (DateTimeOffset?)null);
+            pack => ParseMarks(pack).TryGetValue(job.Value, out var due) ? DateTimeOffset.FromUnixTimeSeconds(due) : (DateTimeOffset?)null);
 
-    public static async Task<List<(string Job, DateTimeOffset Through)>> OfAllAsync(IPackStore store, CancellationToken cancel)
+    public static async Task<List<(string Job, DateTimeOffset Through)>> ReadAllAsync(IPackStore store, CancellationToken cancel)
     {
         var all = new List<(string, DateTimeOffset)>();
         for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
-            all.AddRange((await ReadAsync(store, bucket, cancel)).SelectMany(Marks).Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value))));
+            all.AddRange((await ReadAsync(store, bucket, cancel)).SelectMany(ParseMarks).Select(mark => (mark.Key, DateTimeOffset.FromUnixTimeSeconds(mark.Value))));
         return all;
     }
 
@@ -24,7 +24,7 @@ internal static class TrimMarks
     public static async Task<bool> RaiseAsync(IPackStore store, int bucket, Dictionary<string, long> dues, CancellationToken cancel)
     {
         if (dues.Count == 0) return true;
-        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack => (Pack: (Pack?)pack, Marks: Marks(pack)));
+        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack => (Pack: (Pack?)pack, Marks: ParseMarks(pack)));
         var changed = new HashSet<int>();
         foreach (var (job, due) in dues)
         {
@@ -37,7 +37,7 @@ internal static class TrimMarks
 
         foreach (var (old, marks) in changed.Select(at => packs[at]))
         {
-            var pack = old ?? new Pack(Shelves.MarksOf(bucket), 0, 0, Random.Shared.NextInt64(), default);
+            var pack = old ?? new Pack(Shelves.GetTrimMarkShelf(bucket), 0, 0, Random.Shared.NextInt64(), default);
             if (!await store.ReplaceAsync(old is null ? [] : [old], [pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) }], cancel)) return false;
         }
 
@@ -45,7 +45,7 @@ internal static class TrimMarks
     }
 
     private static ValueTask<List<Pack>> ReadAsync(IPackStore store, int bucket, CancellationToken cancel) =>
-        store.ReadAsync(Shelves.MarksOf(bucket), 0, 0, cancel).ToListAsync(cancel);
+        store.ReadAsync(Shelves.GetTrimMarkShelf(bucket), 0, 0, cancel).ToListAsync(cancel);
 
-    private static Dictionary<string, long> Marks(Pack pack) => JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];
+    private static Dictionary<string, long> ParseMarks(Pack pack) => JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];
 }

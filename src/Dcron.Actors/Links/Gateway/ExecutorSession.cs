@@ -11,7 +11,7 @@ namespace Dcron.Actors.Links.Gateway;
 internal sealed class ExecutorSession
 {
     /// <summary>Further requests evict the oldest, which has long since timed out.</summary>
-    private const int MaxQuestions = 1000;
+    private const int MaxPendingRequests = 1000;
 
     private Dictionary<Lane, IActorRef>? askers;
     private Lane lastQuestion;
@@ -19,19 +19,19 @@ internal sealed class ExecutorSession
     public ExecutorSession(ActorSystem system, ActorPath hub, LinkCall call)
     {
         Call = call;
-        ForHistory = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) => Line?.Send(answer, Lane.History));
+        HistoryReplyTo = new ForwardingRef(system, hub / $"{call.Node.Process}", (answer, _) => Connection?.Send(answer, Lane.History));
     }
 
     public LinkCall Call { get; set; }
 
     /// <summary>Null while the executor is disconnected.</summary>
-    public LinkConnection? Line { get; set; }
+    public LinkConnection? Connection { get; set; }
 
     /// <summary>Whether the executor has received its ticket on the current connection.</summary>
     public bool IsAdmitted { get; set; }
 
     /// <summary>The sender to which the history replies.</summary>
-    public IActorRef ForHistory { get; }
+    public IActorRef HistoryReplyTo { get; }
 
     /// <summary>The scheduler that last sent orders through this gateway.</summary>
     public IActorRef Scheduler { get; set; } = ActorRefs.Nobody;
@@ -41,17 +41,17 @@ internal sealed class ExecutorSession
     public TimeSpan? ClockOffset { get; set; }
 
     /// <summary>The verified liveness port, or null if this node cannot reach it.</summary>
-    public IPEndPoint? Port { get; set; }
+    public IPEndPoint? VerifiedPort { get; set; }
 
     /// <summary>Proof that the process has ended, and when it was obtained, by the boot clock.</summary>
-    public (Absence Proof, long At)? End { get; set; }
+    public (Absence Proof, long At)? Termination { get; set; }
 
     public void Ask(object question, IActorRef asker)
     {
         askers ??= [];
         askers[++lastQuestion] = asker;
-        askers.Remove(lastQuestion - MaxQuestions);
-        Line?.Send(question, lastQuestion);
+        askers.Remove(lastQuestion - MaxPendingRequests);
+        Connection?.Send(question, lastQuestion);
     }
 
     /// <summary>Returns null if no request is waiting for this response.</summary>

@@ -11,7 +11,7 @@ namespace Dcron.Actors.Links.Gateway;
 // Execution leases. The registry confirms the executor, and the membership table confirms this node, so one verdict serves all executors.
 internal sealed partial class GatewayActor
 {
-    private const long WordServesMilliseconds = 50;
+    private const long VerdictCacheMilliseconds = 50;
 
     /// <summary>A larger clock offset or round trip is invalid, and would overflow.</summary>
     private static readonly TimeSpan Century = TimeSpan.FromDays(36_500);
@@ -20,33 +20,33 @@ internal sealed partial class GatewayActor
     private readonly HashSet<ExecutorSession> unanswered = [];
 
     /// <summary>The membership table's verdict on this node, with the boot clock time of the request.</summary>
-    private Pulse? own;
+    private Pulse? ownVerdict;
 
-    private void Confirm(ExecutorSession caller, PulseRequest request)
+    private void HandleLeaseRequest(ExecutorSession caller, PulseRequest request)
     {
         var ahead = request.Clock - clock.Now();
         if (ahead.Duration() > Century || request.RoundTrip > Century || request.RoundTrip < TimeSpan.Zero) return;
         var offset = clocks.Add(request.From, ahead);
-        if (clocks.IsNewsOf(request.From, offset)) log.Warning("Node {0}: {1}.", request.Node, NodeView.ClockWarning(offset));
+        if (clocks.ShouldWarn(request.From, offset)) log.Warning("Node {0}: {1}.", request.Node, NodeView.ClockWarning(offset));
         (caller.LastPulse, caller.ClockOffset) = (request, offset);
-        if (neighbours.Membership is null || boot.Milliseconds - own?.Stamp < WordServesMilliseconds) Answer(caller);
-        else if (unanswered.Add(caller) && unanswered.Count == 1) AskWord();
+        if (dependencies.Membership is null || boot.Milliseconds - ownVerdict?.Stamp < VerdictCacheMilliseconds) SendLeaseResponse(caller);
+        else if (unanswered.Add(caller) && unanswered.Count == 1) RequestVerdict();
     }
 
-    private void AskWord() => neighbours.Membership.Tell(new Confirming(new Pulse(term, self, boot.Milliseconds)));
+    private void RequestVerdict() => dependencies.Membership.Tell(new CompleteLeaseConfirmation(new Pulse(term, self, boot.Milliseconds)));
 
-    private void OnWord(Pulse word)
+    private void OnVerdict(Pulse verdict)
     {
-        own = word;
-        foreach (var caller in unanswered) Answer(caller);
+        ownVerdict = verdict;
+        foreach (var caller in unanswered) SendLeaseResponse(caller);
         unanswered.Clear();
     }
 
-    private void Answer(ExecutorSession caller)
+    private void SendLeaseResponse(ExecutorSession caller)
     {
-        if (caller is not { IsAdmitted: true, Line: { } line, LastPulse: { } request }) return;
-        var word = own is null ? MembershipVerdict.NoList
-            : own.Word with { LookAge = own.Word.LookAge + TimeSpan.FromMilliseconds(boot.Milliseconds - own.Stamp) };
-        line.Send(new Pulse(term, request.From, request.Stamp) { Word = word });
+        if (caller is not { IsAdmitted: true, Connection: { } line, LastPulse: { } request }) return;
+        var verdict = ownVerdict is null ? MembershipVerdict.NoList
+            : ownVerdict.Verdict with { ObservationAge = ownVerdict.Verdict.ObservationAge + TimeSpan.FromMilliseconds(boot.Milliseconds - ownVerdict.Stamp) };
+        line.Send(new Pulse(term, request.From, request.Stamp) { Verdict = verdict });
     }
 }

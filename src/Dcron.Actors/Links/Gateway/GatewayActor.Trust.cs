@@ -11,26 +11,26 @@ internal sealed partial class GatewayActor
 {
     private TrustExcerpts? excerpts;
 
-    private TrustExcerpts ExcerptsOf(NodeTrust trust) =>
-        excerpts = excerpts?.Version == trust.Present.Cluster.Version ? excerpts : new TrustExcerpts(trust.Present.Cluster);
+    private TrustExcerpts GetExcerpts(NodeTrust trust) =>
+        excerpts = excerpts?.Version == trust.Current.Cluster.Version ? excerpts : new TrustExcerpts(trust.Current.Cluster);
 
     private void OnTrustReport(LinkConnection line, TrustReport report)
     {
-        if (neighbours.Trust is not { } trust) return;
-        if (report.Version < trust.Present.Cluster.Version) line.Send(ExcerptsOf(trust).For(report.Node));
-        else neighbours.Scheduler.Tell(report, ActorRefs.NoSender);
+        if (dependencies.Trust is not { } trust) return;
+        if (report.Version < trust.Current.Cluster.Version) line.Send(GetExcerpts(trust).ForNode(report.Node));
+        else dependencies.Scheduler.Tell(report, ActorRefs.NoSender);
     }
 
     // Runs outside the actor, because checking thousands of certificates would delay lease renewals.
     private void OnTrustChanged()
     {
-        var (open, told, hub) = (lines.Keys.ToList(), ExcerptsOf(neighbours.Trust!), Self);
+        var (open, told, hub) = (connections.Keys.ToList(), GetExcerpts(dependencies.Trust!), Self);
         _ = Task.Run(() =>
         {
             foreach (var line in open)
             {
-                line.Send(told.For(line.Peer.Tls!.Peer.Name));
-                if (!line.Peer.Tls.IsTrusted) hub.Tell(new Broken(line, "its certificate is no longer trusted"), ActorRefs.NoSender);
+                line.Send(told.ForNode(line.Peer.Tls!.Peer.Name));
+                if (!line.Peer.Tls.IsTrusted) hub.Tell(new ConnectionLost(line, "its certificate is no longer trusted"), ActorRefs.NoSender);
             }
         });
     }

@@ -22,60 +22,60 @@ internal sealed partial class GatewayActor : UntypedActor
     private const int MaxCalls = 200;
 
     /// <summary>Changes are batched for this long, because each report scans the registry.</summary>
-    private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan ReportDelay = TimeSpan.FromMilliseconds(50);
 
     private static readonly ImmutableArray<string> Roles = [NodeRoles.Executor];
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkTimeouts patience = LinkDefaults.TimeoutsOf(Context.System);
-    private readonly Dictionary<Incarnation, ExecutorSession> callers = [];
-    private readonly Dictionary<Incarnation, Bar> downed = [];
+    private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(Context.System);
+    private readonly Dictionary<Incarnation, ExecutorSession> sessions = [];
+    private readonly Dictionary<Incarnation, BarredExecutor> downed = [];
     private readonly DcronSettings settings;
-    private readonly GatewayDependencies neighbours;
+    private readonly GatewayDependencies dependencies;
     private readonly TimeProvider clock;
     private readonly IBootClock boot;
     private readonly Incarnation self;
     private readonly RefusalLog refusals;
     private readonly NameClashes clashes;
     private readonly WakeTimer everySecond;
-    private readonly ITimer soon;
+    private readonly ITimer reportTimer;
     private readonly EventHandler onTrust;
     private HashSet<string?> memberNames = [];
-    private IActorRef keeper = ActorRefs.Nobody;
-    private ExecutorRegistry roll = ExecutorRegistry.Empty;
+    private IActorRef registryActor = ActorRefs.Nobody;
+    private ExecutorRegistry registry = ExecutorRegistry.Empty;
     private GatewayView view;
     private long term;
     private bool isBehind;
-    private bool hasNews;
+    private bool isReportScheduled;
 
-    public GatewayActor(DcronSettings settings, GatewayDependencies neighbours, TimeProvider clock, IBootClock boot)
+    public GatewayActor(DcronSettings settings, GatewayDependencies dependencies, TimeProvider clock, IBootClock boot)
     {
-        (this.settings, this.neighbours, this.clock, this.boot) = (settings, neighbours, clock, boot);
+        (this.settings, this.dependencies, this.clock, this.boot) = (settings, dependencies, clock, boot);
         var actor = Self;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
         refusals = new RefusalLog(log, clock);
-        clashes = new NameClashes(patience);
+        clashes = new NameClashes(timeouts);
         everySecond = new WakeTimer(clock, actor);
-        soon = clock.CreateTimer(_ => actor.Tell(new NewsDue(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        reportTimer = clock.CreateTimer(_ => actor.Tell(new ReportDue(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
-        view = GatewayViewBuilder.Of(cluster, term, roll);
+        view = GatewayViewBuilder.Build(cluster, term, registry);
     }
 
     protected override void PreStart()
     {
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        neighbours.Trust?.Changed += onTrust;
-        everySecond.At(clock.Now());
+        dependencies.Trust?.Changed += onTrust;
+        everySecond.WakeAt(clock.Now());
     }
 
     protected override void PostStop()
     {
         cluster.Unsubscribe(Self);
-        neighbours.Trust?.Changed -= onTrust;
+        dependencies.Trust?.Changed -= onTrust;
         everySecond.Dispose();
-        soon.Dispose();
-        foreach (var line in lines.Keys) line.Dispose();
+        reportTimer.Dispose();
+        foreach (var line in connections.Keys) line.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -83,115 +83,115 @@ internal sealed partial class GatewayActor : UntypedActor
         switch (message)
         {
             // From connections.
-            case Heard m: OnHeard(m); break;
-            case PeerSocket m: Open(m); break;
-            case Broken m: OnBroken(m); break;
-            case PortShown m: m.Caller.Port = m.Port; break;
+            case MessageReceived m: OnMessageReceived(m); break;
+            case PeerSocket m: AcceptConnection(m); break;
+            case ConnectionLost m: OnConnectionLost(m); break;
+            case PortVerified m: m.Caller.VerifiedPort = m.Port; break;
             case PortProbed m: OnProbed(m); break;
 
             // From the scheduler and from clients.
-            case OrderBatch m: Pass(m.To, m.Term, m); break;
-            case CrontabOrders m: Pass(m.To, m.Term, m); break;
-            case Hello m: Pass(m.To, m.Term, m); break;
-            case RegistryUpdate m: Take(m); break;
-            case AskLinked m: Ask(m); break;
-            case DownNodes m: Down(m); break;
+            case OrderBatch m: ForwardToExecutor(m.To, m.Term, m); break;
+            case CrontabOrders m: ForwardToExecutor(m.To, m.Term, m); break;
+            case Hello m: ForwardToExecutor(m.To, m.Term, m); break;
+            case RegistryUpdate m: HandleRegistryUpdate(m); break;
+            case AskLinked m: ForwardQuery(m); break;
+            case DownNodes m: HandleDownNodes(m); break;
 
             // From this node.
-            case Pulse m: OnWord(m); break;
+            case Pulse m: OnVerdict(m); break;
             case Wake: Tick(); break;
-            case NewsDue: TellNews(); break;
-            case ClusterEvent.IMemberEvent: NoteNews(); break;
+            case ReportDue: SendReports(); break;
+            case ClusterEvent.IMemberEvent: ScheduleReport(); break;
             case TrustChanged: OnTrustChanged(); break;
             default: Unhandled(message); break;
         }
     }
 
-    private void Take(RegistryUpdate told)
+    private void HandleRegistryUpdate(RegistryUpdate update)
     {
-        if (told.To != self || told.Term < term) return;
-        var before = (roll, term);
-        (keeper, term, roll) = (Sender, told.Term, told.Change.Version > roll.Version ? roll.With(told.Change) : roll);
-        isBehind = roll.Version < told.Change.Version;
-        if (before != (roll, term))
+        if (update.To != self || update.Term < term) return;
+        var before = (registry, term);
+        (registryActor, term, registry) = (Sender, update.Term, update.Change.Version > registry.Version ? registry.With(update.Change) : registry);
+        isBehind = registry.Version < update.Change.Version;
+        if (before != (registry, term))
         {
-            Look();
-            foreach (var caller in callers.Values) Judge(caller);
-            foreach (var process in downed.Keys.Where(p => !roll.Nodes.ContainsKey(p)).ToList()) downed.Remove(process);
-            NoteNews();
+            RefreshView();
+            foreach (var caller in sessions.Values) AdmitOrRefuse(caller);
+            foreach (var process in downed.Keys.Where(p => !registry.Nodes.ContainsKey(p)).ToList()) downed.Remove(process);
+            ScheduleReport();
         }
 
-        TellKeeper();
+        SendConnectionsReport();
     }
 
     private void Tick()
     {
-        foreach (var line in lines.Keys) line.Tick(patience.Broken);
-        foreach (var (process, caller) in callers)
+        foreach (var line in connections.Keys) line.Tick(timeouts.Broken);
+        foreach (var (process, caller) in sessions)
         {
-            if (caller.Line is not null || roll.Nodes.ContainsKey(process)) continue;
-            callers.Remove(process);
+            if (caller.Connection is not null || registry.Nodes.ContainsKey(process)) continue;
+            sessions.Remove(process);
             clocks.Forget(process);
         }
 
         clashes.Tick();
-        if (unanswered.Count > 0) AskWord();
-        Look();
-        TellDirectory();
-        everySecond.At(clock.Now().AddSeconds(1));
+        if (unanswered.Count > 0) RequestVerdict();
+        RefreshView();
+        UpdateDirectory();
+        everySecond.WakeAt(clock.Now().AddSeconds(1));
     }
 
     // Sends executors the current scheduler nodes from gossip, whose confirmations their leases need.
-    private void Look()
+    private void RefreshView()
     {
         memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
-        var seen = GatewayViewBuilder.Of(cluster, term, roll);
-        if (GatewayViewBuilder.AreAlike(seen, view)) return;
+        var seen = GatewayViewBuilder.Build(cluster, term, registry);
+        if (GatewayViewBuilder.AreEquivalent(seen, view)) return;
         view = seen;
-        foreach (var line in lines.Keys.ToList()) Greet(line);
+        foreach (var line in connections.Keys.ToList()) Greet(line);
     }
 
-    private void NoteNews()
+    private void ScheduleReport()
     {
-        if (!hasNews) soon.Change(Gather, Timeout.InfiniteTimeSpan);
-        hasNews = true;
+        if (!isReportScheduled) reportTimer.Change(ReportDelay, Timeout.InfiniteTimeSpan);
+        isReportScheduled = true;
     }
 
-    private void TellNews()
+    private void SendReports()
     {
-        hasNews = false;
-        Look();
-        TellDirectory();
-        TellKeeper();
+        isReportScheduled = false;
+        RefreshView();
+        UpdateDirectory();
+        SendConnectionsReport();
     }
 
-    private void TellKeeper()
+    private void SendConnectionsReport()
     {
-        var calls = callers.Values.Where(caller => caller is { Line: not null, IsAdmitted: false }).Select(caller => caller.Call).Take(MaxCalls);
-        var absent = roll.Nodes.Keys.Where(process => HeardOf(process) is null).Select(AbsenceOf);
-        keeper.Tell(new ConnectionsReport(self, isBehind ? 0 : roll.Version, [.. calls], [.. absent], [.. downed.Values]));
+        var calls = sessions.Values.Where(caller => caller is { Connection: not null, IsAdmitted: false }).Select(caller => caller.Call).Take(MaxCalls);
+        var absent = registry.Nodes.Keys.Where(process => FindResponsiveSession(process) is null).Select(GetAbsence);
+        registryActor.Tell(new ConnectionsReport(self, isBehind ? 0 : registry.Version, [.. calls], [.. absent], [.. downed.Values]));
     }
 
-    private void TellDirectory()
+    private void UpdateDirectory()
     {
         // The list must fit a message, and the registry has counted only the tags with which each node registered.
-        var (room, views) = (ExecutorRegistry.MaxBytes - roll.Bytes, new List<NodeView>(roll.Admitted.Count));
-        foreach (var node in roll.Admitted.Values)
+        var (room, views) = (ExecutorRegistry.MaxBytes - registry.Bytes, new List<NodeView>(registry.Admitted.Count));
+        foreach (var node in registry.Admitted.Values)
         {
-            var tags = callers.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
-            var growth = tags is null ? 0 : LinkedNode.BytesOf(tags) - LinkedNode.BytesOf(node.Tags);
+            var tags = sessions.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
+            var growth = tags is null ? 0 : LinkedNode.EstimateTagsSize(tags) - LinkedNode.EstimateTagsSize(node.Tags);
             if (growth <= room) room -= growth;
             else tags = null;
-            views.Add(ViewOf(node, tags ?? node.Tags));
+            views.Add(CreateNodeView(node, tags ?? node.Tags));
         }
 
-        neighbours.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems });
+        dependencies.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]) { Clashes = clashes.Problems });
     }
 
-    private NodeView ViewOf(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
+    private NodeView CreateNodeView(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
     {
-        var caller = callers.GetValueOrDefault(node.Process);
-        var (pulse, status) = (caller?.LastPulse, HeardOf(node.Process) is null ? "unreachable" : "up");
+        var caller = sessions.GetValueOrDefault(node.Process);
+        var (pulse, status) = (caller?.LastPulse, FindResponsiveSession(node.Process) is null ? "unreachable" : "up");
         return new NodeView(node.Name, node.Address, Roles, tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
         {
             IsLinked = true,
@@ -202,22 +202,22 @@ internal sealed partial class GatewayActor : UntypedActor
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
-            Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
-                + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
+            Problems = NodeProblems.Create(pulse?.ShimProblem, pulse?.Profile, pulse?.CrontabProblem),
+            Disagreement = node.Lease == settings.Lease ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Lease)}, "
+                + $"but {DurationText.Format(settings.Lease)} on {settings.NodeName}; use the same value on all nodes",
         };
     }
 
-    private ExecutorSession? HeardOf(Incarnation process) =>
-        callers.TryGetValue(process, out var caller) && caller.IsAdmitted && caller.Line?.Quiet <= patience.Silent ? caller : null;
+    private ExecutorSession? FindResponsiveSession(Incarnation process) =>
+        sessions.TryGetValue(process, out var caller) && caller.IsAdmitted && caller.Connection?.SilentSeconds <= timeouts.Silent ? caller : null;
 
-    private void Pass(Incarnation to, long ofTerm, object order)
+    private void ForwardToExecutor(Incarnation to, long ofTerm, object order)
     {
-        if (ofTerm != term || !callers.TryGetValue(to, out var caller) || !caller.IsAdmitted) return;
+        if (ofTerm != term || !sessions.TryGetValue(to, out var caller) || !caller.IsAdmitted) return;
         caller.Scheduler = Sender;
         try
         {
-            caller.Line?.Send(order, Lane.Scheduler);
+            caller.Connection?.Send(order, Lane.Scheduler);
         }
         catch (Exception e)
         {
@@ -226,24 +226,24 @@ internal sealed partial class GatewayActor : UntypedActor
         }
     }
 
-    private void Ask(AskLinked asked)
+    private void ForwardQuery(AskLinked asked)
     {
-        var node = roll.Admitted.GetValueOrDefault(asked.Node);
-        if (node is not null && HeardOf(node.Process) is { } caller) caller.Ask(asked.Question, Sender);
+        var node = registry.Admitted.GetValueOrDefault(asked.Node);
+        if (node is not null && FindResponsiveSession(node.Process) is { } caller) caller.Ask(asked.Question, Sender);
         else if (asked.IsPassedOn) return;
         else if (node is null && asked.Question is AskOutput) Sender.Tell(OutputRead.Nothing);
         else foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked with { IsPassedOn = true }, Sender);
     }
 
     // Reported repeatedly, even to the next scheduler, until it is in the journal.
-    private void Down(DownNodes asked)
+    private void HandleDownNodes(DownNodes asked)
     {
         foreach (var name in asked.Nodes)
-            if (roll.Admitted.TryGetValue(name, out var node)) downed[node.Process] = new Bar(node.Process, asked.Why);
-        NoteNews();
+            if (registry.Admitted.TryGetValue(name, out var node)) downed[node.Process] = new BarredExecutor(node.Process, asked.Why);
+        ScheduleReport();
     }
 
-    private sealed record NewsDue;
+    private sealed record ReportDue;
 }
 
 /// <summary>What a gateway needs from its node.</summary>

@@ -12,24 +12,24 @@ internal sealed class GatewayEndpoint(ActorSystem system, string address)
 
     public string Address => address;
 
-    public LinkConnection? Line { get; set; }
+    public LinkConnection? Connection { get; set; }
 
     /// <summary>Whether the executor is admitted on the current connection.</summary>
     public bool IsAdmitted { get; set; }
 
-    public bool IsDialled { get; set; }
+    public bool IsConnecting { get; set; }
 
     /// <summary>Why there is no connection.</summary>
-    public string? Trouble { get; set; }
+    public string? LastError { get; set; }
 
-    public IActorRef Hub => field ??= Make(Lane.Hub);
+    public IActorRef Gateway => field ??= CreateRef(Lane.Hub);
 
-    public IActorRef History => field ??= Make(Lane.History);
+    public IActorRef History => field ??= CreateRef(Lane.History);
 
-    private IActorRef Scheduler => field ??= Make(Lane.Scheduler);
+    private IActorRef Scheduler => field ??= CreateRef(Lane.Scheduler);
 
     /// <summary>Returns the actor reference for the remote end of a lane.</summary>
-    public IActorRef On(Lane lane) => lane switch { Lane.Hub => Hub, Lane.Scheduler => Scheduler, Lane.History => History, _ => Make(lane) };
+    public IActorRef GetRef(Lane lane) => lane switch { Lane.Hub => Gateway, Lane.Scheduler => Scheduler, Lane.History => History, _ => CreateRef(lane) };
 
-    private ForwardingRef Make(Lane lane) => new(system, root / $"{lane}", (message, _) => Line?.Send(message, lane));
+    private ForwardingRef CreateRef(Lane lane) => new(system, root / $"{lane}", (message, _) => Connection?.Send(message, lane));
 }

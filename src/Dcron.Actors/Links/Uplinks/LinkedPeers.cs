@@ -6,15 +6,15 @@ namespace Dcron.Actors.Links.Uplinks;
 /// <summary>The <see cref="IPeers"/> that the gateways have reported. A linked executor knows no other nodes.</summary>
 internal sealed class LinkedPeers : IPeers
 {
-    private volatile Known known = new([], [], []);
+    private volatile PeerSet known = new([], [], []);
 
     public bool AreLinked => true;
 
-    public void Set(ICanTell[] confirmers, ICanTell[] coming, ICanTell[] histories) => known = new Known(confirmers, coming, histories);
+    public void Set(ICanTell[] confirmers, ICanTell[] joining, ICanTell[] histories) => known = new PeerSet(confirmers, joining, histories);
 
-    public IReadOnlyList<ICanTell> Confirmers() => known.Confirmers;
+    public IReadOnlyList<ICanTell> LeaseConfirmers() => known.Confirmers;
 
-    public IReadOnlyList<ICanTell> Coming() => known.Coming;
+    public IReadOnlyList<ICanTell> JoiningConfirmers() => known.Joining;
 
     public IReadOnlyList<ICanTell> Histories() => known.Histories;
 
@@ -24,7 +24,7 @@ internal sealed class LinkedPeers : IPeers
 
     public ICanTell? Executor(string node) => null;
 
-    public ICanTell? OutputDesk(string node) => null;
+    public ICanTell? OutputReader(string node) => null;
 
-    private sealed record Known(ICanTell[] Confirmers, ICanTell[] Coming, ICanTell[] Histories);
+    private sealed record PeerSet(ICanTell[] Confirmers, ICanTell[] Joining, ICanTell[] Histories);
 }

@@ -22,8 +22,8 @@ internal sealed class UplinkActor : UntypedActor
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkTimeouts patience = LinkDefaults.TimeoutsOf(Context.System);
-    private readonly Dictionary<string, GatewayEndpoint> hubs = [];
+    private readonly LinkTimeouts timeouts = LinkDefaults.GetTimeouts(Context.System);
+    private readonly Dictionary<string, GatewayEndpoint> gateways = [];
     private readonly GatewayViews views = new();
     private readonly CancellationTokenSource stop = new();
     private readonly ClusterContact contact;
@@ -31,12 +31,12 @@ internal sealed class UplinkActor : UntypedActor
     private readonly TimeProvider clock;
     private readonly WakeTimer everySecond;
     private LinkCall call;
-    private ImmutableArray<string> hearsay = [];
+    private ImmutableArray<string> lastAdvertisedGateways = [];
     private (GatewayEndpoint? By, long Term, long Session) hello;
-    private (IActorRef? Asker, long Version) trustWanted;
-    private int secondsAlone;
+    private (IActorRef? Asker, long Version) trustRequest;
+    private int secondsDisconnected;
     private int hangUps;
-    private bool isOut;
+    private bool isShuttingDown;
 
     public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
@@ -46,88 +46,88 @@ internal sealed class UplinkActor : UntypedActor
 
     protected override void PreStart() => Tick();
 
-    protected override void PostRestart(Exception reason) => End($"its link failed: {reason.Message}");
+    protected override void PostRestart(Exception reason) => ShutDownNode($"its link failed: {reason.Message}");
 
     protected override void PostStop()
     {
         stop.Cancel();
         everySecond.Dispose();
-        foreach (var hub in hubs.Values) hub.Line?.Dispose();
+        foreach (var hub in gateways.Values) hub.Connection?.Dispose();
     }
 
     protected override void OnReceive(object message)
     {
         switch (message)
         {
-            case Heard m: if (m.Hub.Line == m.Line) OnHeard(m.Hub, m.Message, m.Lane); break;
-            case Broken m: if (m.Hub.Line == m.Line) Close(m.Hub, m.Why); break;
+            case MessageReceived m: if (m.Hub.Connection == m.Line) OnMessageReceived(m.Hub, m.Message, m.Lane); break;
+            case ConnectionLost m: if (m.Hub.Connection == m.Line) Close(m.Hub, m.Why); break;
             case Wake: Tick(); break;
-            case Dial m: OnDialled(hubs[m.Address], m); break;
-            case TrustReport m: trustWanted = (Sender, m.Version); hello.By?.Hub.Tell(m); break;
-            case LinkShutdown m: Leave(m); break;
+            case Dial m: OnDialled(gateways[m.Address], m); break;
+            case TrustReport m: trustRequest = (Sender, m.Version); hello.By?.Gateway.Tell(m); break;
+            case LinkShutdown m: SendShutdownNotice(m); break;
             default: Unhandled(message); break;
         }
     }
 
     private void Tick()
     {
-        if (isOut) return;
-        foreach (var hub in hubs.Values) hub.Line?.Tick(patience.Broken);
+        if (isShuttingDown) return;
+        foreach (var hub in gateways.Values) hub.Connection?.Tick(timeouts.Broken);
         DialMissing();
-        secondsAlone = hubs.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsAlone + 1;
-        if (secondsAlone % WarnEverySeconds == patience.Broken % WarnEverySeconds && secondsAlone > 0)
-            log.Warning("Not connected to any scheduler node; retrying. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkDefaults.MovedAdvice);
-        everySecond.At(clock.Now().AddSeconds(1));
+        secondsDisconnected = gateways.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsDisconnected + 1;
+        if (secondsDisconnected % WarnEverySeconds == timeouts.Broken % WarnEverySeconds && secondsDisconnected > 0)
+            log.Warning("Not connected to any scheduler node; retrying. {0}. {1}", string.Join("; ", gateways.Values.Select(DescribeProblem)), LinkDefaults.MovedAdvice);
+        everySecond.WakeAt(clock.Now().AddSeconds(1));
 
-        static string TroubleOf(GatewayEndpoint hub) =>
-            $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
+        static string DescribeProblem(GatewayEndpoint hub) =>
+            $"{hub.Address}: {(hub.Connection is null ? hub.LastError?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
     }
 
     private void DialMissing()
     {
-        HashSet<string> wanted = [.. views.Hubs, .. views.Coming, .. hubs.Values.Any(hub => hub.Line is not null) ? [] : contact.FindSeeds().Concat(hearsay)];
-        foreach (var (address, hub) in hubs)
-            if (hub is { Line: null, IsDialled: false } && !wanted.Contains(address)) hubs.Remove(address);
-        foreach (var hub in wanted.Select(HubAt).Where(hub => hub is { Line: null, IsDialled: false }))
+        HashSet<string> wanted = [.. views.Gateways, .. views.JoiningGateways, .. gateways.Values.Any(hub => hub.Connection is not null) ? [] : contact.FindSeeds().Concat(lastAdvertisedGateways)];
+        foreach (var (address, hub) in gateways)
+            if (hub is { Connection: null, IsConnecting: false } && !wanted.Contains(address)) gateways.Remove(address);
+        foreach (var hub in wanted.Select(GetOrAddGateway).Where(hub => hub is { Connection: null, IsConnecting: false }))
         {
-            hub.IsDialled = true;
+            hub.IsConnecting = true;
             // A new node connects immediately. Reconnects are jittered, because all executors lost the connection together.
-            _ = DialAsync(hub.Address, call.Node.Ticket == 0 ? TimeSpan.Zero : views.Spread * Random.Shared.NextDouble(), stop.Token).PipeTo(Self);
+            _ = DialAsync(hub.Address, call.Node.Ticket == 0 ? TimeSpan.Zero : views.ReconnectWindow * Random.Shared.NextDouble(), stop.Token).PipeTo(Self);
         }
     }
 
     private async Task<Dial> DialAsync(string address, TimeSpan after, CancellationToken cancel)
     {
         await Task.Delay(after, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
-        return await Dial.ToAsync(address, contact.Trust, clock, cancel);
+        return await Dial.ConnectAsync(address, contact.Trust, clock, cancel);
     }
 
-    private GatewayEndpoint HubAt(string address) =>
-        hubs.TryGetValue(address, out var hub) ? hub : hubs[address] = new GatewayEndpoint(Context.System, address);
+    private GatewayEndpoint GetOrAddGateway(string address) =>
+        gateways.TryGetValue(address, out var hub) ? hub : gateways[address] = new GatewayEndpoint(Context.System, address);
 
     private void OnDialled(GatewayEndpoint hub, Dial dial)
     {
-        hub.IsDialled = false;
+        hub.IsConnecting = false;
         if (dial is Dial.Failed failed)
         {
-            hub.Trouble = failed.Why;
-            if (failed.HungUp && secondsAlone > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) End("no scheduler node accepts its link any more");
+            hub.LastError = failed.Why;
+            if (failed.HungUp && secondsDisconnected > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) ShutDownNode("no scheduler node accepts its link any more");
         }
 
-        if (dial is not Dial.Answered { Line: var line, View: var view }) return;
-        (hangUps, hearsay) = (0, view.Hubs);
+        if (dial is not Dial.Answered { Connection: var line, View: var view }) return;
+        (hangUps, lastAdvertisedGateways) = (0, view.Hubs);
         // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
-        if (isOut || view.Self != hub.Address)
+        if (isShuttingDown || view.Self != hub.Address)
         {
-            hub.Trouble = $"its advertised address is {view.Self}";
+            hub.LastError = $"its advertised address is {view.Self}";
             line.Dispose();
             return;
         }
 
         var actor = Self;
-        line.Pace = PulsePace.SecondsFor(call.Node.Warrant);
+        line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(call.Node.Lease);
         line.Send(call);
-        hub.Line = line;
+        hub.Connection = line;
         _ = Task.Run(() => ListenAsync(hub, line, actor));
         OnView(hub, view);
     }
@@ -140,34 +140,34 @@ internal sealed class UplinkActor : UntypedActor
             while (true)
             {
                 var (message, lane) = await line.ReadAsync();
-                if (contact.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
+                if (contact.Trust?.Current is { } present && !ReferenceEquals(present, checkedBy))
                     checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is no longer trusted");
                 // Apply it before the next read, because the connection ends if it revokes this node.
-                if (message is ClusterTrust told) uplink.Follow(told);
-                actor.Tell(new Heard(hub, line, message, lane), ActorRefs.NoSender);
+                if (message is ClusterTrust told) uplink.ApplyTrust(told);
+                actor.Tell(new MessageReceived(hub, line, message, lane), ActorRefs.NoSender);
             }
         }
         catch (Exception e)
         {
             line.Dispose();
-            actor.Tell(new Broken(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"), ActorRefs.NoSender);
+            actor.Tell(new ConnectionLost(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"), ActorRefs.NoSender);
         }
     }
 
-    private void OnHeard(GatewayEndpoint hub, object message, Lane lane)
+    private void OnMessageReceived(GatewayEndpoint hub, object message, Lane lane)
     {
         switch (message)
         {
             case GatewayView m: OnView(hub, m); break;
             case LinkAdmitted m: OnAdmitted(hub, m.Ticket); break;
-            case LinkRefused { IsFinal: true } m: End(m.Why); break;
+            case LinkRefused { IsFinal: true } m: ShutDownNode(m.Why); break;
             case LinkRefused m: Close(hub, $"it rejected this node: {m.Why}"); break;
-            case ClusterTrust m: if (m.Version > trustWanted.Version) trustWanted.Asker?.Tell(m); break;
+            case ClusterTrust m: if (m.Version > trustRequest.Version) trustRequest.Asker?.Tell(m); break;
             case Hello m: OnHello(hub, m); break;
             case OrderBatch when hub != hello.By: break; // Superseded by a hello through another gateway.
-            case AskOutput: Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.On(lane)); break;
-            case LeaveCluster m: OnLeave(m, hub.On(lane)); break;
-            default: uplink.Executor.Tell(message, hub.On(lane)); break;
+            case AskOutput: Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.GetRef(lane)); break;
+            case LeaveCluster m: OnLeave(m, hub.GetRef(lane)); break;
+            default: uplink.Executor.Tell(message, hub.GetRef(lane)); break;
         }
     }
 
@@ -175,13 +175,13 @@ internal sealed class UplinkActor : UntypedActor
     {
         const string membersOnly = "a scheduler node does not accept links (it may run an earlier release)";
         if (view.Offer == LinkOffer.Later) Close(hub, "it is not currently in a cluster");
-        else if (view.Offer == LinkOffer.MembersOnly) End(membersOnly);
+        else if (view.Offer == LinkOffer.MembersOnly) ShutDownNode(membersOnly);
         else
         {
-            views.Note(view);
-            var isNews = views.Hubs.Concat(views.Coming).Any(address => !hubs.ContainsKey(address));
+            views.RecordView(view);
+            var hasNewGateway = views.Gateways.Concat(views.JoiningGateways).Any(address => !gateways.ContainsKey(address));
             SetPeers();
-            if (isNews) DialMissing();
+            if (hasNewGateway) DialMissing();
         }
     }
 
@@ -190,36 +190,36 @@ internal sealed class UplinkActor : UntypedActor
         // A different ticket means that the node was downed in between, so its attempts may have run elsewhere.
         if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
         {
-            End("it was removed from the cluster");
+            ShutDownNode("it was removed from the cluster");
             return;
         }
 
-        if (secondsAlone >= patience.Broken) log.Info("Connected to scheduler node {0}.", hub.Address);
-        (call, hub.IsAdmitted, secondsAlone) = (call with { Node = call.Node with { Ticket = ticket } }, true, 0);
+        if (secondsDisconnected >= timeouts.Broken) log.Info("Connected to scheduler node {0}.", hub.Address);
+        (call, hub.IsAdmitted, secondsDisconnected) = (call with { Node = call.Node with { Ticket = ticket } }, true, 0);
         SetPeers();
     }
 
     // Each session uses one gateway, so that its orders arrive in sequence.
-    private void OnHello(GatewayEndpoint hub, Hello said)
+    private void OnHello(GatewayEndpoint hub, Hello message)
     {
-        if ((said.Term, said.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
-        (hello, call) = ((hub, said.Term, said.Session), call with { Term = said.Term });
-        uplink.Executor.Tell(said, hub.On(Lane.Scheduler));
-        uplink.Ready();
+        if ((message.Term, message.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
+        (hello, call) = ((hub, message.Term, message.Session), call with { Term = message.Term });
+        uplink.Executor.Tell(message, hub.GetRef(Lane.Scheduler));
+        uplink.OnReady();
     }
 
     private void SetPeers()
     {
         // The hash spreads executors over the history nodes.
-        var histories = hubs.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => StableHash.Of($"{hub.Address} {call.Node.Name}"));
-        uplink.Peers.Set([.. views.Hubs.Select(a => HubAt(a).Hub)], [.. views.Coming.Select(a => HubAt(a).Hub)], [.. histories.Select(hub => hub.History)]);
+        var histories = gateways.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => StableHash.Compute($"{hub.Address} {call.Node.Name}"));
+        uplink.Peers.Set([.. views.Gateways.Select(a => GetOrAddGateway(a).Gateway)], [.. views.JoiningGateways.Select(a => GetOrAddGateway(a).Gateway)], [.. histories.Select(hub => hub.History)]);
     }
 
     private void Close(GatewayEndpoint hub, string why)
     {
-        hub.Line?.Dispose();
-        (hub.Line, hub.IsAdmitted, hub.Trouble) = (null, false, why);
-        views.Closed(hub.Address);
+        hub.Connection?.Dispose();
+        (hub.Connection, hub.IsAdmitted, hub.LastError) = (null, false, why);
+        views.OnConnectionClosed(hub.Address);
         SetPeers();
     }
 
@@ -227,33 +227,33 @@ internal sealed class UplinkActor : UntypedActor
     {
         log.Info("Leaving the cluster: {0}.", asked.Why);
         asker.Tell(new Departing());
-        uplink.End(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
+        uplink.ShutDown(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
-    private void Leave(LinkShutdown farewell)
+    private void SendShutdownNotice(LinkShutdown farewell)
     {
-        isOut = true;
-        var open = hubs.Values.Select(hub => hub.Line).OfType<LinkConnection>().ToList();
+        isShuttingDown = true;
+        var open = gateways.Values.Select(hub => hub.Connection).OfType<LinkConnection>().ToList();
         foreach (var line in open) line.Send(farewell);
         _ = Task.WhenAll(open.Select(line => line.CloseAsync(clock))).PipeTo(Sender, success: () => Done.Instance);
     }
 
-    private void End(string why)
+    private void ShutDownNode(string why)
     {
-        if (isOut) return;
-        isOut = true;
+        if (isShuttingDown) return;
+        isShuttingDown = true;
         log.Error("This node is shutting down: {0}.", why);
-        foreach (var hub in hubs.Values.ToList()) Close(hub, why);
-        uplink.End(CoordinatedShutdown.ClusterDowningReason.Instance);
+        foreach (var hub in gateways.Values.ToList()) Close(hub, why);
+        uplink.ShutDown(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
-    private sealed record Heard(GatewayEndpoint Hub, LinkConnection Line, object Message, Lane Lane);
+    private sealed record MessageReceived(GatewayEndpoint Hub, LinkConnection Line, object Message, Lane Lane);
 
-    private sealed record Broken(GatewayEndpoint Hub, LinkConnection Line, string Why);
+    private sealed record ConnectionLost(GatewayEndpoint Hub, LinkConnection Line, string Why);
 }
 
 /// <summary>The executor and callbacks that a link serves.</summary>
-/// <param name="Ready">Called when a scheduler connects.</param>
-/// <param name="End">Shuts the node down.</param>
-/// <param name="Follow">Applies a trust update. It may write files.</param>
-internal sealed record Uplink(IActorRef Executor, LinkedPeers Peers, Action Ready, Action<CoordinatedShutdown.Reason> End, Action<ClusterTrust> Follow);
+/// <param name="OnReady">Called when a scheduler connects.</param>
+/// <param name="ShutDown">Shuts the node down.</param>
+/// <param name="ApplyTrust">Applies a trust update. It may write files.</param>
+internal sealed record Uplink(IActorRef Executor, LinkedPeers Peers, Action OnReady, Action<CoordinatedShutdown.Reason> ShutDown, Action<ClusterTrust> ApplyTrust);

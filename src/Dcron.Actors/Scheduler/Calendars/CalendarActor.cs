@@ -37,36 +37,36 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         return true;
     }
 
-    protected override void Enter()
+    protected override void OnTermEntered()
     {
         Save();
-        TellAll();
+        SendToAllPartitions();
     }
 
-    protected override bool Take(object message)
+    protected override bool TryHandleMessage(object message)
     {
         switch (message)
         {
-            case CalendarCommand m: Take(m, Sender); return true;
+            case CalendarCommand m: HandleCommand(m, Sender); return true;
             case FindCalendar m: Sender.Tell(new CalendarFound(catalogue.Find(m.Calendar))); return true;
-            case ListCalendars: Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.Of)])); return true;
-            case PartitionUp m: recorded.AskAgain(m.Index); TellDue(); return true;
-            case CalendarsRecorded m: recorded.Note(m.Partition, m.Version, m.Unreached); SetTimer(); return true;
+            case ListCalendars: Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.FromDefinition)])); return true;
+            case PartitionUp m: recorded.RequestFrom(m.Index); SendDueMessages(); return true;
+            case CalendarsRecorded m: recorded.Acknowledge(m.Partition, m.Version, m.Unreached); SetTimer(); return true;
             case CalendarUsers m: OnUsers(m); return true;
             case FormatDecided m: OnFormatDecided(m); return true;
-            case Wake: TellDue(); return true;
+            case Wake: SendDueMessages(); return true;
             default: return false;
         }
     }
 
-    private void Take(CalendarCommand command, IActorRef from)
+    private void HandleCommand(CalendarCommand command, IActorRef from)
     {
-        if (asker is null) Begin(command, from);
+        if (asker is null) StartChange(command, from);
         else if (waiting.Count < MaxWaiting) waiting.Enqueue((command, from));
         else from.Tell(new CalendarReply.Refused($"{waiting.Count} other calendar changes are already pending; try again in a moment"));
     }
 
-    private void Begin(CalendarCommand command, IActorRef from)
+    private void StartChange(CalendarCommand command, IActorRef from)
     {
         var decision = CalendarRules.Decide(catalogue, command);
         if (decision.Reply is { } reply)
@@ -79,7 +79,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         if (command is CalendarCommand.Delete delete)
         {
             deletion = new CalendarDeletion(delete.Calendar, partitions.Count);
-            TellDue();
+            SendDueMessages();
         }
         else if (decision.Put is { } calendar)
         {
@@ -95,13 +95,13 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     // A calendar that release 0.2.0 cannot read waits for the store's upgrade, and later changes wait behind it.
     private void Put(CalendarDefinition calendar, JobChange change, IActorRef from)
     {
-        if (formats is null || JobFormats.Format3Feature(calendar) is not { } feature)
+        if (formats is null || JobFormats.FindFormat3Feature(calendar) is not { } feature)
         {
-            Record(new CalendarEntry(catalogue.Version + 1, [calendar], []), change);
+            PersistChange(new CalendarEntry(catalogue.Version + 1, [calendar], []), change);
             return;
         }
 
-        _ = formats.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+        _ = formats.EnableAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
             new FormatDecided(calendar, change, from, passed ? null : formats.ExplainRefusal("calendar", calendar.Name.Value, feature)));
     }
 
@@ -110,13 +110,13 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         // After an actor restart, the requesting change is no longer in progress.
         if (!decided.Asker.Equals(asker)) return;
         if (decided.Refusal is { } refusal) Answer(new CalendarReply.Refused(refusal));
-        else Record(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
+        else PersistChange(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
     }
 
-    private void Record(CalendarEntry entry, JobChange change) => Persist(entry, e =>
+    private void PersistChange(CalendarEntry entry, JobChange change) => Persist(entry, e =>
     {
         Apply(e);
-        TellAll();
+        SendToAllPartitions();
         AnswerWhenRecorded(change);
         if (entriesSinceSnapshot >= SnapshotAfterEntries) Save();
     });
@@ -124,7 +124,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     private void Save()
     {
         entriesSinceSnapshot = 0;
-        SaveState(CalendarEntry.Of(catalogue));
+        SaveState(CalendarEntry.FromCatalogue(catalogue));
     }
 
     private void Apply(CalendarEntry entry)
@@ -133,23 +133,23 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         entriesSinceSnapshot++;
     }
 
-    private void AnswerWhenRecorded(JobChange change) => recorded.WhenAll(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
+    private void AnswerWhenRecorded(JobChange change) => recorded.WhenAllAcknowledged(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
 
     private void OnUsers(CalendarUsers users)
     {
         if (deletion is not { } asked || asked.Calendar != users.Calendar) return;
-        asked.Note(users);
+        asked.RecordAnswer(users);
         if (asked.Next is not null) return;
         deletion = null;
         if (asked.Refusal is { } refusal)
         {
             // Resending the catalogue lets jobs use the calendar again.
-            TellAll();
+            SendToAllPartitions();
             Answer(new CalendarReply.Refused(refusal));
         }
         else
         {
-            Record(new CalendarEntry(catalogue.Version + 1, [], [asked.Calendar]), JobChange.Deleted);
+            PersistChange(new CalendarEntry(catalogue.Version + 1, [], [asked.Calendar]), JobChange.Deleted);
         }
     }
 
@@ -157,21 +157,21 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     {
         asker.Tell(reply);
         asker = null;
-        while (asker is null && waiting.TryDequeue(out var next)) Begin(next.Command, next.Asker);
+        while (asker is null && waiting.TryDequeue(out var next)) StartChange(next.Command, next.Asker);
     }
 
-    private void TellAll()
+    private void SendToAllPartitions()
     {
-        recorded.Ask(catalogue.Version);
-        TellDue();
+        recorded.RequestFromAll(catalogue.Version);
+        SendDueMessages();
     }
 
-    private void TellDue()
+    private void SendDueMessages()
     {
-        var (now, told) = (Clock.Now(), new CalendarsUpdate(catalogue, Self));
+        var (now, update) = (Clock.Now(), new CalendarsUpdate(catalogue, Self));
         foreach (var partition in recorded.TakeDue(now))
         {
-            partitions[partition].Tell(told);
+            partitions[partition].Tell(update);
             // The update unblocks every calendar in that partition, so the deletion check must be repeated.
             deletion?.AskAgain(partition);
         }
@@ -180,7 +180,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         SetTimer();
     }
 
-    private void SetTimer() => Timer.At(Instants.Earliest(recorded.Next, deletion?.Next));
+    private void SetTimer() => Timer.WakeAt(Instants.Earliest(recorded.NextResendAt, deletion?.Next));
 
     private sealed record FormatDecided(CalendarDefinition Calendar, JobChange Change, IActorRef Asker, string? Refusal);
 }

@@ -14,13 +14,13 @@ internal sealed class CalendarDeletion
     public CalendarDeletion(CalendarId calendar, int partitions)
     {
         (Calendar, asked) = (calendar, new Acknowledgements(partitions));
-        asked.Ask(0);
+        asked.RequestFromAll(0);
     }
 
     public CalendarId Calendar { get; }
 
     /// <summary>When to ask a partition again. Null once all have answered.</summary>
-    public DateTimeOffset? Next => asked.Next;
+    public DateTimeOffset? Next => asked.NextResendAt;
 
     /// <summary>Why the calendar cannot be deleted, or null if no job uses it. Valid once every partition has answered.</summary>
     public string? Refusal => CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
@@ -28,11 +28,11 @@ internal sealed class CalendarDeletion
     public IReadOnlyList<int> TakeDue(DateTimeOffset now) => asked.TakeDue(now);
 
     /// <summary>Invalidates a partition's answer, because its jobs may use the calendar again.</summary>
-    public void AskAgain(int partition) => asked.AskAgain(partition);
+    public void AskAgain(int partition) => asked.RequestFrom(partition);
 
-    public void Note(CalendarUsers answer)
+    public void RecordAnswer(CalendarUsers answer)
     {
         answers[answer.Partition] = answer;
-        asked.Note(answer.Partition, 0, []);
+        asked.Acknowledge(answer.Partition, 0, []);
     }
 }

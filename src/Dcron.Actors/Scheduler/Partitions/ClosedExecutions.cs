@@ -13,15 +13,15 @@ internal sealed class ClosedExecutions
     public const int Max = 2000;
 
     /// <summary>Maximum number of history checks per second.</summary>
-    public const int MaxAsked = 10;
+    public const int MaxChecksPerBatch = 10;
 
     // Nearly every record reaches the history within this time.
-    private static readonly TimeSpan AskAfter = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AskAgainAfter = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan BetweenAsks = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan FirstCheckDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RecheckInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan BatchInterval = TimeSpan.FromSeconds(1);
 
     // A record that is still missing after this time will never arrive.
-    private static readonly TimeSpan Longest = TimeSpan.FromDays(1);
+    private static readonly TimeSpan MaxWait = TimeSpan.FromDays(1);
 
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
     private readonly Queue<ExecutionId> oldest = new();
@@ -29,25 +29,25 @@ internal sealed class ClosedExecutions
 
     // Fast-path results far outnumber queries, so they are converted to executions only when a query matches them.
     private Queue<SteadyEnd> steady = new();
-    private DateTimeOffset nextAsk = DateTimeOffset.MinValue;
+    private DateTimeOffset nextCheckAt = DateTimeOffset.MinValue;
 
     /// <summary>Executions whose history record may be incomplete.</summary>
     public IReadOnlyCollection<ExecutionId> Unrecorded => unrecorded.Keys;
 
     /// <summary>When the next history check is due. Null if none is pending.</summary>
-    public DateTimeOffset? Next => unrecorded.Count == 0 ? null : Instants.Later(unrecorded.Values.Min(), nextAsk);
+    public DateTimeOffset? Next => unrecorded.Count == 0 ? null : Instants.Later(unrecorded.Values.Min(), nextCheckAt);
 
     /// <param name="before">The job before the event.</param>
-    public void Note(JobState before, JobEvent e)
+    public void Apply(JobState before, JobEvent e)
     {
-        if (e is JobEvent.TallyRestarted) Forget(before.Name);
-        if (e is JobEvent.MarkedSucceeded mark) Add(OfMark(mark, before), mark.At);
+        if (e is JobEvent.CountersReset) Forget(before.Name);
+        if (e is JobEvent.MarkedSucceeded mark) Add(FromMark(mark, before), mark.At);
         if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open)
-            Add(NeedsNoCompletion(before, open) ? open : WithEnds(before, open, end), end.At);
+            Add(NeedsNoCompletion(before, open) ? open : WithFinalResults(before, open, end), end.At);
     }
 
     /// <summary>A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.</summary>
-    public static OpenExecution OfMark(JobEvent.MarkedSucceeded mark, JobState job)
+    public static OpenExecution FromMark(JobEvent.MarkedSucceeded mark, JobState job)
     {
         var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
         var attempt = new OpenAttempt(new AttemptId(mark.Execution, "", 1), default, mark.At, AttemptPhase.Ended, result) { PlannedAt = mark.At };
@@ -58,7 +58,7 @@ internal sealed class ClosedExecutions
     {
         if (executions.TryAdd(ended.Id, new EndedExecution(ended, at))) oldest.Enqueue(ended.Id);
         else executions[ended.Id] = new EndedExecution(ended, at);
-        if (ended.Attempts.Length > 1) unrecorded[ended.Id] = at + AskAfter;
+        if (ended.Attempts.Length > 1) unrecorded[ended.Id] = at + FirstCheckDelay;
         for (var left = oldest.Count; oldest.Count > Max; left--)
         {
             var id = oldest.Dequeue();
@@ -76,38 +76,38 @@ internal sealed class ClosedExecutions
 
     public OpenExecution? Find(ExecutionId id, DateTimeOffset now) => executions.TryGetValue(id, out var closed) && IsKept(closed, now)
         ? closed.Execution
-        : Steady(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
+        : FindSteadyEnds(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
 
-    public IEnumerable<OpenExecution> Of(JobId job, DateTimeOffset now) =>
-        executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Concat(Steady(now, end => end.Job == job)).Select(c => c.Execution);
+    public IEnumerable<OpenExecution> ForJob(JobId job, DateTimeOffset now) =>
+        executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Concat(FindSteadyEnds(now, end => end.Job == job)).Select(c => c.Execution);
 
-    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. Steady(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
+    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. FindSteadyEnds(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
 
     /// <summary>Returns the executions that are due for a history check.</summary>
-    public IReadOnlyList<ExecutionId> TakeAsks(DateTimeOffset now)
+    public IReadOnlyList<ExecutionId> TakeDueChecks(DateTimeOffset now)
     {
         if (Next is not { } next || next > now) return [];
-        var due = unrecorded.Where(u => u.Value <= now).OrderBy(u => u.Value).Take(MaxAsked).Select(u => u.Key).ToList();
-        foreach (var id in due) unrecorded[id] = now + AskAgainAfter;
-        nextAsk = now + BetweenAsks;
+        var due = unrecorded.Where(u => u.Value <= now).OrderBy(u => u.Value).Take(MaxChecksPerBatch).Select(u => u.Key).ToList();
+        foreach (var id in due) unrecorded[id] = now + RecheckInterval;
+        nextCheckAt = now + BatchInterval;
         return due;
     }
 
     /// <summary>Compares the history's records with the execution.</summary>
     /// <returns>True if the execution is no longer tracked as unrecorded.</returns>
-    public bool Take(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
+    public bool ConfirmRecorded(ExecutionId id, RecordedRange recorded, DateTimeOffset now)
     {
         if (!unrecorded.ContainsKey(id) || !executions.TryGetValue(id, out var closed)) return false;
         var found = recorded.Executions.FirstOrDefault(e => e.Id == id);
-        var isWhole = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
-        return (isWhole || recorded.TrimmedThrough >= id.Due || now - closed.At > Longest) && unrecorded.Remove(id);
+        var isComplete = found is not null && closed.Execution.Attempts.All(a => found.Attempts.Any(r => r.Id == a.Id));
+        return (isComplete || recorded.TrimmedThrough >= id.Due || now - closed.At > MaxWait) && unrecorded.Remove(id);
     }
 
-    private IEnumerable<EndedExecution> Steady(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
+    private IEnumerable<EndedExecution> FindSteadyEnds(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
         steady.Where(wanted).Select(end => new EndedExecution(end.ToExecution(), end.At)).Where(closed => IsKept(closed, now));
 
     private bool IsKept(EndedExecution closed, DateTimeOffset now) =>
-        now - closed.At <= ExecutionFacts.RecordUnderWay || unrecorded.ContainsKey(closed.Execution.Id);
+        now - closed.At <= ExecutionFacts.RecordingGrace || unrecorded.ContainsKey(closed.Execution.Id);
 
     // Executions that were deleted from the history must not reappear from this cache.
     private void Forget(JobId job)
@@ -124,17 +124,17 @@ internal sealed class ClosedExecutions
 
     private static bool NeedsNoCompletion(JobState job, OpenExecution open) =>
         open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
-        && PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, only.StartAt) is null;
+        && PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, only.StartAt) is null;
 
     // Matches what the history receives: attempts with a result and, for a cancelled execution, also those that never started.
-    private static OpenExecution WithEnds(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) => open with
+    private static OpenExecution WithFinalResults(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) => open with
     {
         Attempts =
         [
             .. open.Attempts.Where(a => a.Result is not null || end.Outcome == Outcome.Cancelled)
                 .Select(a => a with
                 {
-                    StartAt = PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, a.StartAt) ?? a.StartAt,
+                    StartAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, asked: null, a.StartAt) ?? a.StartAt,
                     Phase = AttemptPhase.Ended,
                     Result = a.Result ?? new AttemptResult(Outcome.Cancelled, null, end.Reason, null, end.At),
                 }),

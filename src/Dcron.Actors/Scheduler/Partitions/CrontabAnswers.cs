@@ -21,24 +21,24 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
         IsRejected = true,
         Problems = holders is null or [] ? [] :
         [
-            $"Plain lines run without history, and once lines do not run, because storage format 3 is held back by {NameList.Some(holders)}. "
+            $"Plain lines run without history, and once lines do not run, because storage format 3 is held back by {NameList.Summarize(holders)}. "
                 + "Upgrade all nodes and turn dcron.cluster.keep-way-back off",
         ],
     });
 
-    public CrontabsAnswered To(CrontabReport report, bool awaitsNodes)
+    public CrontabsAnswered Build(CrontabReport report, bool awaitsNodes)
     {
         var mirrors = partition.Crontabs.JobsOf(node.Node.Name).Select(id => partition.Jobs.Find(id)!).Where(job => job.Definition.IsLocal).ToList();
         var taken = node.Own.Values.Select(line => line.Job).Where(line => partition.Jobs.Find(line.Name) is { Definition.Crontab: null }).ToList();
-        var duplicates = Duplicates().ToList();
-        var problems = taken.Select(line => $"{PlaceOf(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line")
+        var duplicates = FindDuplicates().ToList();
+        var problems = taken.Select(line => $"{FormatLocation(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line")
             .Concat(duplicates.Select(Describe))
-            .Concat(node.Own.Values.Select(line => VersionProblem(line.Job)).OfType<string>());
+            .Concat(node.Own.Values.Select(line => DescribeVersionConflict(line.Job)).OfType<string>());
         var orders = Empty(report) with
         {
             Pauses = [.. mirrors.Select(PauseOf).OfType<LinePause>(), .. PausesOfOnceLines()],
             Executions = [.. mirrors.SelectMany(job => job.Open).Where(open => open.KillReason is not null || Mirrors.IsRequested(open, now))],
-            Duplicates = [.. duplicates.Where(one => one.Yields).Select(one => new DuplicateLine(one.Line.Name, one.Of))],
+            Duplicates = [.. duplicates.Where(one => one.Yields).Select(one => new DuplicateLine(one.Line.Name, one.OriginalJob))],
             ResetsClock = node.MustResetClock,
             IsProvisional = awaitsNodes && duplicates.Exists(one => one is { Yields: true, Kind: Duplication.UnknownMachine }),
             Problems = [.. problems.Take(MaxProblems)],
@@ -53,7 +53,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
 
     private static CrontabOrders Empty(CrontabReport report) => new(report.Term, report.From, report.Number);
 
-    private static string PlaceOf(JobDefinition line) => $"{line.Crontab!.File}:{line.Crontab.Line}";
+    private static string FormatLocation(JobDefinition line) => $"{line.Crontab!.File}:{line.Crontab.Line}";
 
     private static string Describe(Duplicate duplicate)
     {
@@ -64,7 +64,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
             { Kind: Duplication.OtherBoot } => "and both run when the whole cluster starts",
             _ => "and both run, because several machines have this line",
         };
-        return $"{PlaceOf(duplicate.Line)}: duplicate of the job {duplicate.Of}, {effect}. Delete that job, or remove the line";
+        return $"{FormatLocation(duplicate.Line)}: duplicate of the job {duplicate.OriginalJob}, {effect}. Delete that job, or remove the line";
     }
 
     // A drain does not pause @reboot lines, which a machine under maintenance still needs.
@@ -82,16 +82,16 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
         where job is { Definition.Crontab.IsLocal: false, Pause.Rule: null }
         select new LinePause(id, job.Pause!);
 
-    private string? VersionProblem(JobDefinition line)
+    private string? DescribeVersionConflict(JobDefinition line)
     {
         if (line.IsLocal || partition.Jobs.Find(line.Name)?.Definition is not { Crontab: { } source } active || source.Digest == line.Crontab!.Digest)
             return null;
-        return $"{PlaceOf(line)}: this node does not run the once line, because " + (active.Schedule.TimeZone == line.Schedule.TimeZone
-            ? $"another version is active on {NameList.Some(source.Nodes)}. Deploy the same line to all nodes"
+        return $"{FormatLocation(line)}: this node does not run the once line, because " + (active.Schedule.TimeZone == line.Schedule.TimeZone
+            ? $"another version is active on {NameList.Summarize(source.Nodes)}. Deploy the same line to all nodes"
             : $"other nodes have it in the time zone {active.Schedule.TimeZone ?? "UTC"}. Set CRON_TZ in the file");
     }
 
-    private IEnumerable<Duplicate> Duplicates()
+    private IEnumerable<Duplicate> FindDuplicates()
     {
         var isOnlyNode = node.Node.Name == partition.Settings.NodeName && partition.Nodes.Eligible.All(other => other.Name == node.Node.Name);
         foreach (var equal in node.Declaration.Lines.Select(declared => declared.Job).GroupBy(ImportedLines.KeyOf))
@@ -111,5 +111,5 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
         }
     }
 
-    private sealed record Duplicate(JobDefinition Line, JobId Of, Duplication Kind, bool Yields);
+    private sealed record Duplicate(JobDefinition Line, JobId OriginalJob, Duplication Kind, bool Yields);
 }

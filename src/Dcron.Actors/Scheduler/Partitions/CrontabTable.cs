@@ -40,7 +40,7 @@ internal sealed class CrontabTable(JobTable jobs)
 
     public IReadOnlyCollection<WatchingNode> NodesWith(LineKey line) => nodesByLine[line];
 
-    public Dictionary<string, JobDefinition> HoldersOf(JobId job) => holders[job].ToDictionary(holder => holder.Node.Name, holder => holder.Own[job].Job);
+    public Dictionary<string, JobDefinition> GetVariantsByNode(JobId job) => holders[job].ToDictionary(holder => holder.Node.Name, holder => holder.Own[job].Job);
 
     public IReadOnlyCollection<WatchingNode> NodesWith(JobId onceLine) => holders[onceLine];
 
@@ -65,7 +65,7 @@ internal sealed class CrontabTable(JobTable jobs)
         Index(node, isPresent: false);
     }
 
-    public void Note(JobDefinition? before, JobDefinition? after)
+    public void UpdateIndexes(JobDefinition? before, JobDefinition? after)
     {
         if (ReferenceEquals(before, after)) return;
         if (before is not null) Index(before, isPresent: false);

@@ -13,7 +13,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal static class Effects
 {
     /// <param name="job">The job after the decision that produced the event.</param>
-    public static void Order(Partition partition, JobEvent e, JobState job)
+    public static void QueueOrders(Partition partition, JobEvent e, JobState job)
     {
         switch (e)
         {
@@ -30,7 +30,7 @@ internal static class Effects
                 foreach (var id in x.Attempts) Disarm(partition, job, id);
                 break;
             case JobEvent.ExecutionKilled x when job.Find(x.Execution) is { } open:
-                foreach (var attempt in open.Attempts) KillAgain(partition, open, attempt);
+                foreach (var attempt in open.Attempts) SendKillIfKilled(partition, open, attempt);
                 break;
         }
     }
@@ -41,12 +41,12 @@ internal static class Effects
 
     /// <summary>Fast path for a steady job's attempt, which is neither requested manually nor delayed.</summary>
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
-        partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null)));
+        partition.Nodes.QueueOrder(e.Attempts[0].On, new Order.Arm(BuildArmedAttempt(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null)));
 
     /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
     /// <param name="startedAt">The start of a lost attempt, which the journal does not hold.</param>
-    public static void Record(Partition partition, JobEvent e, JobState job, DateTimeOffset? startedAt = null)
+    public static void QueueHistoryRecords(Partition partition, JobEvent e, JobState job, DateTimeOffset? startedAt = null)
     {
         switch (e)
         {
@@ -59,21 +59,21 @@ internal static class Effects
                 partition.Outbox.Add(new SkipRecord(x.Job, x.Due.AddSeconds(-1), x.Due, x.Reason, after.Text, after.TimeZone, x.At) { Suffix = x.Suffix, Keep = job.Definition.History });
                 break;
             case JobEvent.JoinSkipped x:
-                var never = new AttemptResult(Outcome.Skipped, null, x.Reason, null, x.At);
+                var skipped = new AttemptResult(Outcome.Skipped, null, x.Reason, null, x.At);
                 // A rerun of the skipped execution inherits these.
-                var inputs = InputInheritance.Declared(job.Definition, job.FollowerInbox.Find(x.Due, x.Suffix)?.Inputs);
-                partition.Outbox.Add(new AttemptRecord(new AttemptId(x.Execution, "", 1), Trigger.After, job.Revision, never, "", 0, job.Definition.History)
+                var inputs = InputInheritance.SelectDeclared(job.Definition, job.DependentInbox.Find(x.Due, x.Suffix)?.Inputs);
+                partition.Outbox.Add(new AttemptRecord(new AttemptId(x.Execution, "", 1), Trigger.After, job.Revision, skipped, "", 0, job.Definition.History)
                 {
                     Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
                 });
                 break;
             case JobEvent.MarkedSucceeded x:
-                var mark = ClosedExecutions.OfMark(x, job);
+                var mark = ClosedExecutions.FromMark(x, job);
                 var only = mark.Attempts[0];
                 partition.Outbox.Add(new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
                 {
                     PlannedAt = x.At,
-                    Request = RunRequests.Of(mark),
+                    Request = RunRequests.FromExecution(mark),
                 });
                 break;
             // An executor persists only the attempts that it started. Its record of any other is lost if its process ends.
@@ -83,7 +83,7 @@ internal static class Effects
                 partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
                     PlannedAt = open.Find(x.Attempt)?.PlannedAt,
-                    Request = RunRequests.Of(open),
+                    Request = RunRequests.FromExecution(open),
                 });
                 break;
             case JobEvent.ExecutionEnded x:
@@ -91,18 +91,18 @@ internal static class Effects
                 break;
         }
 
-        var owed = e switch
+        var newResults = e switch
         {
-            JobEvent.ExecutionEnded { Followers.IsEmpty: false } or JobEvent.JoinSkipped { Followers.IsEmpty: false } => 1,
-            JobEvent.MarkedSucceeded { Followers.IsEmpty: false } => 1,
-            JobEvent.DueTimesSkipped x => x.Told.Length,
+            JobEvent.ExecutionEnded { Dependents.IsEmpty: false } or JobEvent.JoinSkipped { Dependents.IsEmpty: false } => 1,
+            JobEvent.MarkedSucceeded { Dependents.IsEmpty: false } => 1,
+            JobEvent.DueTimesSkipped x => x.NotifiedDueTimes.Length,
             _ => 0,
         };
-        if (owed > 0)
-            foreach (var end in job.ParentOutbox.GivingWay(owed)) RecordUntold(partition, e, end);
+        if (newResults > 0)
+            foreach (var end in job.ParentOutbox.GetEvictedBy(newResults)) RecordUndelivered(partition, e, end);
     }
 
-    public static Update? Publish(JobEvent e) => e switch
+    public static Update? ToUpdate(JobEvent e) => e switch
     {
         JobEvent.Put x => new Update.JobChanged(x.At, x.Job, x.Revision, x.Revision == 1 || x.Restored ? JobChange.Created : JobChange.Updated),
         JobEvent.Deleted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Deleted),
@@ -114,7 +114,7 @@ internal static class Effects
         JobEvent.MarkedSucceeded x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.BackfillBegan x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.BackfillCancelled x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
-        JobEvent.TallyRestarted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
+        JobEvent.CountersReset x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.DueTimesSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Through, x.Reason),
         _ => null,
     };
@@ -124,16 +124,16 @@ internal static class Effects
         if (job.Find(e.Execution) is not { } open) return;
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
             partition.Outbox.Add(new AttemptRecord(attempt.Id, open.Trigger, open.Revision, new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At),
-                "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequests.Of(open) });
+                "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequests.FromExecution(open) });
     }
 
     // The result is dropped before its dependent jobs received it, so the parent records the skip on their behalf.
-    private static void RecordUntold(Partition partition, JobEvent e, UndeliveredEnd end)
+    private static void RecordUndelivered(Partition partition, JobEvent e, UndeliveredEnd end)
     {
         var reason = $"after: {new ExecutionId(e.Job, end.Due, end.Suffix)} ended, but this job could not be told of it, and {ParentOutbox.MaxUndelivered} later ends wait to be told";
         var schedule = new AfterSchedule([e.Job], AfterOn.Success, AfterJoin.All).Text;
-        foreach (var follower in end.Followers)
-            partition.Outbox.Add(new SkipRecord(follower, end.Due.AddSeconds(-1), end.Due, reason, schedule, null, e.At) { Suffix = end.Suffix });
+        foreach (var dependent in end.Dependents)
+            partition.Outbox.Add(new SkipRecord(dependent, end.Due.AddSeconds(-1), end.Due, reason, schedule, null, e.At) { Suffix = end.Suffix });
     }
 
     private static void Arm(Partition partition, JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned)
@@ -141,20 +141,20 @@ internal static class Effects
         // The same decision may have withdrawn the attempt: a retry that found no node is recorded on the old node, which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
         if (job.Find(execution) is not { } open || open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On) return;
-        var turnAt = PendingPlacement.TurnAt(job.Definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt);
-        partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt, open, turnAt)));
+        var turnAt = PendingPlacement.GetUnblockedTime(job.Definition, job.Last, partition.Slots.GetLastRequestTime(id), planned.StartAt);
+        partition.Nodes.QueueOrder(planned.On, new Order.Arm(BuildArmedAttempt(job, execution, trigger, planned, armed.PlannedAt, open, turnAt)));
     }
 
-    private static ArmedAttempt Armed(
+    private static ArmedAttempt BuildArmedAttempt(
         JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt, OpenExecution? open, DateTimeOffset? turnAt)
     {
         var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
-        var work = open?.Overrides is { } overrides ? overrides.Apply(WorkOf(definition)) : WorkOf(definition);
+        var work = open?.Overrides is { } overrides ? overrides.Apply(GetWorkToSend(definition)) : GetWorkToSend(definition);
         return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, work, definition.Timeout, definition.KillGrace, definition.History)
         {
             Overlap = open is null ? definition.Overlap : OverlapRules.PolicyAtExecutor(definition, open),
             TurnAt = turnAt,
-            Request = open is null ? null : RunRequests.Of(open),
+            Request = open is null ? null : RunRequests.FromExecution(open),
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due, planned.StartAt) : null,
@@ -166,14 +166,14 @@ internal static class Effects
     }
 
     // A node runs only lines from its own files, so their orders carry no command.
-    private static WorkSpec WorkOf(JobDefinition job) =>
+    private static WorkSpec GetWorkToSend(JobDefinition job) =>
         job is { Crontab: not null, Work: ShellWork line } ? new ShellWork { User = line.User } : job.WorkToRun;
 
     /// <summary>Sends a kill order for the attempt if its execution has been killed.</summary>
-    public static void KillAgain(Partition partition, OpenExecution open, OpenAttempt attempt)
+    public static void SendKillIfKilled(Partition partition, OpenExecution open, OpenAttempt attempt)
     {
         if (open.KillReason is { } reason && attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking)
-            partition.Nodes.Order(partition.Nodes.Answering(attempt.On), new Order.Kill(attempt.Id, reason));
+            partition.Nodes.QueueOrder(partition.Nodes.GetResponsibleProcess(attempt.On), new Order.Kill(attempt.Id, reason));
     }
 
     private static void Disarm(Partition partition, JobState job, AttemptId id)
@@ -181,16 +181,16 @@ internal static class Effects
         var attempt = job.Find(id.Execution)?.Find(id);
         if (attempt is not { Phase: AttemptPhase.Revoking }) return;
         partition.Revocations[id] = partition.NextRevocation();
-        DisarmAgain(partition, attempt);
+        SendDisarm(partition, attempt);
     }
 
     /// <summary>Sends or repeats the revocation order, with its number.</summary>
-    public static void DisarmAgain(Partition partition, OpenAttempt attempt)
+    public static void SendDisarm(Partition partition, OpenAttempt attempt)
     {
         // The original number is lost in a failover, and any new one works.
         if (!partition.Revocations.TryGetValue(attempt.Id, out var revocation))
             partition.Revocations[attempt.Id] = revocation = partition.NextRevocation();
-        partition.Nodes.Order(attempt.On, new Order.Disarm(attempt.Id, revocation));
+        partition.Nodes.QueueOrder(attempt.On, new Order.Disarm(attempt.Id, revocation));
     }
 
     private static Trigger TriggerOf(JobState job, ExecutionId id) => job.Find(id)?.Trigger ?? Trigger.Schedule;

@@ -13,14 +13,14 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
 {
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
-    public ImmutableArray<JobAlert> Of(JobState job) =>
-        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch ? Of(watch, job.CreatedAt) : [];
+    public ImmutableArray<JobAlert> ForJob(JobState job) =>
+        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch ? ToJobAlerts(watch, job.CreatedAt) : [];
 
-    private static ImmutableArray<JobAlert> Of(Watch watch, DateTimeOffset since) =>
+    private static ImmutableArray<JobAlert> ToJobAlerts(Watch watch, DateTimeOffset since) =>
     [
         .. from alert in watch.Open
            where alert.At >= since
-           select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert)) { Reason = alert.Reason },
+           select new JobAlert(alert.Kind.ToName(), alert.At, AlertWords.CurrentCause(alert)) { Reason = alert.Reason },
     ];
 
     public void ApplyTo(Partition partition)
@@ -28,7 +28,7 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
         var before = partition.Alerts;
         partition.Alerts = this;
         foreach (var name in Changed ?? Watches.Values.Concat(before.Watches.Values).Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key)))
-            if (partition.Jobs.Find(name) is { Deleted: false } job && !Of(job).SequenceEqual(before.Of(job)))
-                partition.Feed.Note(name);
+            if (partition.Jobs.Find(name) is { Deleted: false } job && !ForJob(job).SequenceEqual(before.ForJob(job)))
+                partition.Feed.MarkChanged(name);
     }
 }

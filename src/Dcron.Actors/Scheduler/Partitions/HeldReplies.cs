@@ -20,7 +20,7 @@ internal sealed class HeldReplies
     {
         held.RemoveAll(h =>
         {
-            var revoking = h.Jobs.Select(partition.Jobs.Find).SelectMany(partition.Unconfirmed).Distinct(StringComparer.Ordinal).ToList();
+            var revoking = h.Jobs.Select(partition.Jobs.Find).SelectMany(partition.GetUnconfirmedNodes).Distinct(StringComparer.Ordinal).ToList();
             if (revoking.Count > 0 && now < h.Deadline) return false;
             h.Answer(revoking, self);
             return true;

@@ -7,37 +7,37 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class Inquiries
 {
     // The other parents usually finish a moment later, which makes an inquiry unnecessary.
-    private static readonly TimeSpan FirstAfter = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AgainAfter = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan FirstInquiryDelay = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan RepeatInterval = TimeSpan.FromSeconds(10);
 
     private readonly HashSet<JobId> waiting = [];
-    private readonly HashSet<(JobId Follower, JobId Parent, DateTimeOffset Due, string Suffix)> asked = [];
-    private DateTimeOffset againAt = DateTimeOffset.MinValue;
+    private readonly HashSet<(JobId Dependent, JobId Parent, DateTimeOffset Due, string Suffix)> asked = [];
+    private DateTimeOffset repeatAt = DateTimeOffset.MinValue;
 
     /// <summary>When to check the waiting jobs next. Null if none is waiting.</summary>
     public DateTimeOffset? Next { get; private set; }
 
-    public void Note(JobId id, JobState? job, DateTimeOffset now)
+    public void Track(JobId id, JobState? job, DateTimeOffset now)
     {
         if (job is null || !Joins.WaitsForParents(job)) waiting.Remove(id);
-        else if (waiting.Add(id) || Next is null) Next = Next is { } next && next < now + FirstAfter ? next : now + FirstAfter;
+        else if (waiting.Add(id) || Next is null) Next = Next is { } next && next < now + FirstInquiryDelay ? next : now + FirstInquiryDelay;
     }
 
     /// <summary>Returns the inquiries to send now.</summary>
-    public List<Inquiry> Due(JobTable jobs, DateTimeOffset now)
+    public List<UpstreamProbe> TakeDue(JobTable jobs, DateTimeOffset now)
     {
-        var due = new List<Inquiry>();
-        if (Next is not { } at || !now.Reaches(at, AgainAfter)) return due;
-        if (now.Reaches(againAt, AgainAfter))
+        var due = new List<UpstreamProbe>();
+        if (Next is not { } at || !now.HasReached(at, RepeatInterval)) return due;
+        if (now.HasReached(repeatAt, RepeatInterval))
         {
             asked.Clear();
-            againAt = now + AgainAfter;
+            repeatAt = now + RepeatInterval;
         }
 
         foreach (var id in waiting)
-            foreach (var (parent, join) in Joins.Awaited(jobs.Find(id)!))
-                if (asked.Add((id, parent, join.Due, join.Suffix))) due.Add(new Inquiry(id, parent, join.Due, join.Suffix));
-        Next = waiting.Count > 0 ? now + FirstAfter : null;
+            foreach (var (parent, join) in Joins.GetAwaitedParents(jobs.Find(id)!))
+                if (asked.Add((id, parent, join.Due, join.Suffix))) due.Add(new UpstreamProbe(id, parent, join.Due, join.Suffix));
+        Next = waiting.Count > 0 ? now + FirstInquiryDelay : null;
         return due;
     }
 }

@@ -10,13 +10,13 @@ using Dcron.Core.Jobs;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Scheduler to its partitions: a projection's forwarded <see cref="FollowJobs"/>.</summary>
-internal sealed record ProjectionFollows(IActorRef Projection, int Partitions, bool Anew, long Mark);
+internal sealed record ProjectionSubscribed(IActorRef Projection, int Partitions, bool Reload, long Mark);
 
 /// <summary>Streams a partition's jobs to the projections of API nodes: first all jobs, then batches of changes. It works in small parts, so that it never delays due jobs, and costs nothing without subscribers.</summary>
 internal sealed class JobFeed(int index)
 {
-    public static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(500);
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
+    public static readonly TimeSpan BatchInterval = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan SubscriptionTimeout = TimeSpan.FromSeconds(10);
 
     /// <summary>Maximum number of jobs per message.</summary>
     public const int MaxJobs = 250;
@@ -26,81 +26,81 @@ internal sealed class JobFeed(int index)
 
     private readonly Dictionary<IActorRef, Listener> listeners = [];
     private readonly HashSet<JobId> changed = [];
-    private DateTimeOffset toldAt = DateTimeOffset.MinValue;
-    private bool hurry;
-    private bool marked;
+    private DateTimeOffset sentAt = DateTimeOffset.MinValue;
+    private bool sendImmediately;
+    private bool hasNewMark;
     private int withheld;
 
     /// <summary>When the next batch is due. Null if nothing has changed.</summary>
-    public DateTimeOffset? Next => changed.Count == 0 ? null : toldAt + Gather;
+    public DateTimeOffset? Next => changed.Count == 0 ? null : sentAt + BatchInterval;
 
-    public void Note(JobId job)
+    public void MarkChanged(JobId job)
     {
         if (listeners.Count > 0) changed.Add(job);
     }
 
     /// <summary>Records a routine run of a steady job, unless such runs are withheld.</summary>
-    public void NoteSteady(JobId job)
+    public void MarkSteadyChanged(JobId job)
     {
-        if (withheld == 0) Note(job);
+        if (withheld == 0) MarkChanged(job);
     }
 
     /// <param name="jobs">The partition's own jobs. Needed because the scheduler sends the dependents of all jobs to every partition.</param>
-    public void NoteFollowers(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, DependentsKnown known)
+    public void MarkChangedDependents(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, DependentsKnown known)
     {
-        if (listeners.Count == 0 || ReferenceEquals(before, known.Followers)) return;
-        foreach (var job in (IEnumerable<JobId>?)known.Changed ?? before.Keys.Concat(known.Followers.Keys))
+        if (listeners.Count == 0 || ReferenceEquals(before, known.Dependents)) return;
+        foreach (var job in (IEnumerable<JobId>?)known.Changed ?? before.Keys.Concat(known.Dependents.Keys))
         {
             if (jobs.Find(job) is null) continue;
-            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Followers.GetValueOrDefault(job, []))) changed.Add(job);
+            if (!before.GetValueOrDefault(job, []).SequenceEqual(known.Dependents.GetValueOrDefault(job, []))) changed.Add(job);
         }
     }
 
-    public void Take(ProjectionFollows follows, DateTimeOffset now)
+    public void Subscribe(ProjectionSubscribed request, DateTimeOffset now)
     {
-        if (follows.Anew || !listeners.TryGetValue(follows.Projection, out var listener))
-            listeners[follows.Projection] = listener = new Listener(follows.Projection);
-        (listener.Until, listener.Asked, listener.Partitions) = (now + Patience, true, follows.Partitions);
-        if (follows.Mark > listener.Mark) (hurry, marked) = (true, true);
-        listener.Mark = Math.Max(listener.Mark, follows.Mark);
+        if (request.Reload || !listeners.TryGetValue(request.Projection, out var listener))
+            listeners[request.Projection] = listener = new Listener(request.Projection);
+        (listener.ExpiresAt, listener.AwaitsReply, listener.Partitions) = (now + SubscriptionTimeout, true, request.Partitions);
+        if (request.Mark > listener.Mark) (sendImmediately, hasNewMark) = (true, true);
+        listener.Mark = Math.Max(listener.Mark, request.Mark);
     }
 
     /// <summary>Sends one part of the pending updates. Call it only when all of the partition's state is durable.</summary>
     /// <returns>Whether more is ready to be sent at once.</returns>
-    public bool Tell(Partition partition, long term, DateTimeOffset now, IActorRef self)
+    public bool SendUpdates(Partition partition, long term, DateTimeOffset now, IActorRef self)
     {
         if (listeners.Count == 0) return false;
         foreach (var (projection, listener) in listeners)
-            if (listener.Until <= now) listeners.Remove(projection);
-        Withhold(partition.Jobs.Steady);
+            if (listener.ExpiresAt <= now) listeners.Remove(projection);
+        UpdateWithheld(partition.Jobs.Steady);
         if (listeners.Count == 0) changed.Clear();
 
-        var news = changed.Count > 0 && (hurry || now.Reaches(toldAt + Gather, Gather)) ? TakeChanged(partition, now) : Part.None;
-        if (news != Part.None) toldAt = now;
-        hurry = news != Part.None && changed.Count > 0;
+        var changes = changed.Count > 0 && (sendImmediately || now.HasReached(sentAt + BatchInterval, BatchInterval)) ? TakeChanged(partition, now) : Part.None;
+        if (changes != Part.None) sentAt = now;
+        sendImmediately = changes != Part.None && changed.Count > 0;
         foreach (var listener in listeners.Values)
         {
-            if (news != Part.None || listener.Asked) Send(listener, news);
-            if (!listener.Whole) Send(listener, TakeNext(listener, partition, now));
+            if (changes != Part.None || listener.AwaitsReply) Send(listener, changes);
+            if (!listener.HasAllJobs) Send(listener, TakeNextInitialPart(listener, partition, now));
         }
 
-        return hurry || listeners.Values.Any(l => !l.Whole);
+        return sendImmediately || listeners.Values.Any(l => !l.HasAllJobs);
 
         void Send(Listener listener, Part part)
         {
-            listener.Asked = false;
-            var met = listener.Whole && changed.Count == 0 ? listener.Mark : 0;
-            var told = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
-            told = told with { Left = part.Left, Unrecorded = part.Unrecorded, Whole = listener.Whole, Mark = met };
-            listener.Projection.Tell(listener.IsRemote && part.Bytes > MessageSize.MaxBytes ? AnswerLimit.Fit(told, partition.Log) : told, self);
+            listener.AwaitsReply = false;
+            var reachedMark = listener.HasAllJobs && changed.Count == 0 ? listener.Mark : 0;
+            var update = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
+            update = update with { Left = part.Left, Unrecorded = part.Unrecorded, Whole = listener.HasAllJobs, Mark = reachedMark };
+            listener.Projection.Tell(listener.IsRemote && part.Bytes > MessageSize.MaxBytes ? AnswerLimit.Fit(update, partition.Log) : update, self);
         }
     }
 
-    private void Withhold(IReadOnlyCollection<JobId> steady)
+    private void UpdateWithheld(IReadOnlyCollection<JobId> steady)
     {
         var areMany = steady.Count > MaxSteady;
-        if (withheld > 0 && (marked || !areMany)) changed.UnionWith(steady);
-        (withheld, marked) = (areMany ? steady.Count : 0, false);
+        if (withheld > 0 && (hasNewMark || !areMany)) changed.UnionWith(steady);
+        (withheld, hasNewMark) = (areMany ? steady.Count : 0, false);
     }
 
     private Part TakeChanged(Partition partition, DateTimeOffset now)
@@ -116,23 +116,23 @@ internal sealed class JobFeed(int index)
         return part.Build();
     }
 
-    private Part TakeNext(Listener listener, Partition partition, DateTimeOffset now)
+    private Part TakeNextInitialPart(Listener listener, Partition partition, DateTimeOffset now)
     {
         var part = new PartBuilder(partition, now, listener.IsRemote);
         var more = false;
-        foreach (var job in partition.Jobs.After(listener.Through, MaxJobs))
+        foreach (var job in partition.Jobs.ListAfter(listener.LastSentJob, MaxJobs))
         {
             if (more = part.IsFull || !part.TryAdd(job.Name)) break;
-            listener.Through = job.Name;
+            listener.LastSentJob = job.Name;
         }
 
-        listener.Whole = !more;
+        listener.HasAllJobs = !more;
         // Those that do not fit follow as changes.
-        if (!more) changed.UnionWith(GoneWithRemains(partition).Where(job => !part.TryAdd(job)));
+        if (!more) changed.UnionWith(FindDeletedWithRemains(partition).Where(job => !part.TryAdd(job)));
         return part.Build();
     }
 
-    private static IEnumerable<JobId> GoneWithRemains(Partition partition) =>
+    private static IEnumerable<JobId> FindDeletedWithRemains(Partition partition) =>
         partition.Jobs.Unsteady.Where(j => j is { Deleted: true, Open.IsEmpty: false }).Select(j => j.Name)
             .Union(partition.Closed.Unrecorded.Select(id => id.Job).Where(job => partition.Jobs.Find(job) is not { Deleted: false }));
 
@@ -140,17 +140,17 @@ internal sealed class JobFeed(int index)
     {
         public IActorRef Projection { get; } = projection;
         public bool IsRemote { get; } = ForwardingRef.IsRemote(projection);
-        public DateTimeOffset Until { get; set; }
+        public DateTimeOffset ExpiresAt { get; set; }
         public int Partitions { get; set; }
 
         /// <summary>Whether the listener expects a reply even if nothing has changed.</summary>
-        public bool Asked { get; set; }
+        public bool AwaitsReply { get; set; }
         public long Mark { get; set; }
         public long Number { get; set; }
 
         /// <summary>The last job sent during the initial load.</summary>
-        public JobId? Through { get; set; }
-        public bool Whole { get; set; }
+        public JobId? LastSentJob { get; set; }
+        public bool HasAllJobs { get; set; }
     }
 
     private sealed record Part(
@@ -183,8 +183,8 @@ internal sealed class JobFeed(int index)
             try
             {
                 var state = partition.Jobs.Find(job);
-                var view = state is { Deleted: false } ? JobViews.Of(state, partition, now) : null;
-                var remains = state is { Deleted: true } ? JobViews.OpenOf(state, partition, now) : [];
+                var view = state is { Deleted: false } ? JobViews.ForJob(state, partition, now) : null;
+                var remains = state is { Deleted: true } ? JobViews.ForOpenExecutions(state, partition, now) : [];
                 if (isMeasured && !budget.TryAdd(SizeOf(job, view, remains))) return false;
                 if (view is null) gone.Add(job);
                 else jobs.Add(view);

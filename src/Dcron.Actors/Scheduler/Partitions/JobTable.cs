@@ -20,8 +20,8 @@ internal sealed class JobTable
     /// <summary>The calendars that jobs are bound to when they are stored.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    /// <summary>Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="On"/> are far cheaper.</summary>
-    public IEnumerable<JobState> All => jobs.Values.Select(Present);
+    /// <summary>Builds the state of every steady job. With thousands of them, <see cref="Unsteady"/> and <see cref="GetJobsOn"/> are far cheaper.</summary>
+    public IEnumerable<JobState> All => jobs.Values.Select(GetCurrentState);
 
     /// <summary>Jobs that are not on the fast path, including all that are paused, deleted or revoking.</summary>
     public IEnumerable<JobState> Unsteady => jobs.Values.Where(job => !steady.ContainsKey(job.Name));
@@ -29,15 +29,15 @@ internal sealed class JobTable
     public IReadOnlyCollection<JobId> Steady => steady.Keys;
 
     /// <summary>Jobs with an unfinished attempt on the given process.</summary>
-    public IEnumerable<JobState> On(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.IsOn(on) ?? IsOn(job, on)).Select(Present);
+    public IEnumerable<JobState> GetJobsOn(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.HasAttemptsOn(on) ?? HasUnfinishedAttemptOn(job, on)).Select(GetCurrentState);
 
     /// <summary>Jobs with open executions. Omits steady jobs with nothing due by the instant, because building their state is expensive.</summary>
     public IEnumerable<JobState> OpenSince(DateTimeOffset instant) =>
         jobs.Values.Where(job => !job.Open.IsEmpty).Concat(steady.Values.Where(job => job.WasDueBy(instant)).Select(job => job.State));
 
     /// <summary>All jobs, except steady ones that are armed only within the period, because building their state is expensive.</summary>
-    public IEnumerable<JobState> NotOnTime(DateTimeOffset from, DateTimeOffset through) =>
-        Unsteady.Concat(steady.Values.Where(job => !job.IsArmedWithin(from, through) || job.Before.Definition.Crontab is not null).Select(job => job.State));
+    public IEnumerable<JobState> GetPossiblyLate(DateTimeOffset from, DateTimeOffset through) =>
+        Unsteady.Concat(steady.Values.Where(job => !job.IsArmedWithin(from, through) || job.InitialState.Definition.Crontab is not null).Select(job => job.State));
 
     /// <summary>The process of each attempt that is open.</summary>
     public IEnumerable<(JobId Job, Incarnation On)> Placements =>
@@ -52,8 +52,8 @@ internal sealed class JobTable
     public SteadyJob? MakeSteady(JobId id, PlanningContext context)
     {
         if (FindSteady(id) is { } known) return known;
-        if (!jobs.TryGetValue(id, out var job) || SteadyJob.Of(job, context) is not { } made) return null;
-        jobs[id] = made.Before;
+        if (!jobs.TryGetValue(id, out var job) || SteadyJob.TryCreate(job, context) is not { } made) return null;
+        jobs[id] = made.InitialState;
         return steady[id] = made;
     }
 
@@ -65,8 +65,8 @@ internal sealed class JobTable
 
     public void Set(JobId id, JobState? state)
     {
-        state = state?.Bind(Calendars);
-        if (FindSteady(id)?.Is(state) == true) return;
+        state = state?.BindCalendars(Calendars);
+        if (FindSteady(id)?.IsCurrentState(state) == true) return;
         steady.Remove(id);
         if (state is null)
         {
@@ -81,14 +81,14 @@ internal sealed class JobTable
     /// <summary>Binds all jobs to the current calendars without any decision. For recovery only.</summary>
     public void BindAll()
     {
-        foreach (var job in jobs.Values.ToList()) jobs[job.Name] = job.Bind(Calendars);
+        foreach (var job in jobs.Values.ToList()) jobs[job.Name] = job.BindCalendars(Calendars);
     }
 
     /// <summary>For recovery, where events are applied one by one.</summary>
     public void Apply(JobEvent e) => Set(e.Job, JobState.Apply(Find(e.Job), e));
 
     /// <summary>Returns a page sorted by name, with one job beyond <paramref name="limit"/> if there are more.</summary>
-    public IEnumerable<JobState> After(JobId? after, int limit)
+    public IEnumerable<JobState> ListAfter(JobId? after, int limit)
     {
         ordered ??= [.. jobs.Keys.Order()];
         var start = 0;
@@ -103,15 +103,15 @@ internal sealed class JobTable
 
     public ImmutableArray<JobState> Snapshot() => [.. All];
 
-    public int CountOpen() => jobs.Values.Sum(job => job.Open.Length) + steady.Values.Sum(job => job.Armed);
+    public int CountOpen() => jobs.Values.Sum(job => job.Open.Length) + steady.Values.Sum(job => job.ArmedCount);
 
-    private JobState Present(JobState job) => FindSteady(job.Name)?.State ?? job;
+    private JobState GetCurrentState(JobState job) => FindSteady(job.Name)?.State ?? job;
 
-    public static bool IsOn(JobState job, Incarnation on)
+    public static bool HasUnfinishedAttemptOn(JobState job, Incarnation on)
     {
         foreach (var open in job.Open)
             foreach (var attempt in open.Attempts)
-                if (attempt.On == on && !attempt.IsOver) return true;
+                if (attempt.On == on && !attempt.IsFinished) return true;
         return false;
     }
 }

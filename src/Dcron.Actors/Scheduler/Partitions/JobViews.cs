@@ -9,74 +9,74 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Builds the client views of jobs and open executions.</summary>
 internal static class JobViews
 {
-    private const int NextShown = 5;
-    private const int WaitingShown = 10;
+    private const int MaxNextDueTimes = 5;
+    private const int MaxWaitingJoins = 10;
 
     // Larger overrides are omitted from job views, because a thousand open runs with large overrides would not fit in a message. A query for the execution itself includes them.
-    private const int MaxOverrides = 1000;
+    private const int MaxOverrideBytes = 1000;
 
-    public static JobView Of(JobState job, Partition partition, DateTimeOffset now)
+    public static JobView ForJob(JobState job, Partition partition, DateTimeOffset now)
     {
         var fault = partition.Quarantine.FaultOf(job.Name);
         // Start from the clock rather than the cursor: to a user, an armed due time is still upcoming.
         var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
-        var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Coming(job.Definition, after, NextShown) : ([], []);
+        var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Upcoming(job.Definition, after, MaxNextDueTimes) : ([], []);
         return new JobView(
-            job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, next, OpenOf(job, partition, now), job.Last)
+            job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, next, ForOpenExecutions(job, partition, now), job.Last)
         {
             Counters = job.Counters,
             Recent = job.Recent,
             ConsecutiveFailures = job.ConsecutiveFailures,
             Problem = partition.Outcomes.ProblemOf(job, now),
-            Alerts = partition.Alerts.Of(job),
+            Alerts = partition.Alerts.ForJob(job),
             NextExcluded = excluded,
             CooldownUntil = job.CooldownUntil,
             Fault = fault,
-            Followers = partition.Followers.GetValueOrDefault(job.Name, []),
-            Waiting = job.FollowerInbox.Joins.IsEmpty ? [] : WaitingOf(job),
+            Dependents = partition.Dependents.GetValueOrDefault(job.Name, []),
+            Waiting = job.DependentInbox.Joins.IsEmpty ? [] : GetWaitingJoins(job),
             Backfill = job.Backfill,
         };
     }
 
-    public static ImmutableArray<ExecutionView> OpenOf(JobState job, Partition partition, DateTimeOffset now) => ImmutableArray.CreateRange(
-        job.Open, static (open, of) => Shorten(Of(of.job, open, of.partition, of.now)), (job, partition, now));
+    public static ImmutableArray<ExecutionView> ForOpenExecutions(JobState job, Partition partition, DateTimeOffset now) => ImmutableArray.CreateRange(
+        job.Open, static (open, of) => OmitLargeOverrides(ForExecution(of.job, open, of.partition, of.now)), (job, partition, now));
 
     /// <summary>Builds the view of an execution whose attempts all have a result.</summary>
-    public static ExecutionView OfEnded(OpenExecution ended)
+    public static ExecutionView ForEndedExecution(OpenExecution ended)
     {
-        var view = Of(ended, ImmutableArray.CreateRange(
+        var view = CreateExecutionView(ended, ImmutableArray.CreateRange(
             ended.Attempts, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt }));
-        return Shorten(view with { Request = RunRequests.Of(ended) ?? RunRequest.None });
+        return OmitLargeOverrides(view with { Request = RunRequests.FromExecution(ended) ?? RunRequest.None });
     }
 
-    public static ExecutionView Of(JobState job, OpenExecution open, Partition partition, DateTimeOffset now) =>
-        Of(open, ImmutableArray.CreateRange(
-            open.Attempts, static (attempt, of) => Of(of.job, of.open, attempt, of.partition, of.now), (job, open, partition, now)));
+    public static ExecutionView ForExecution(JobState job, OpenExecution open, Partition partition, DateTimeOffset now) =>
+        CreateExecutionView(open, ImmutableArray.CreateRange(
+            open.Attempts, static (attempt, of) => ForAttempt(of.job, of.open, attempt, of.partition, of.now), (job, open, partition, now)));
 
-    private static ExecutionView Of(OpenExecution open, ImmutableArray<AttemptView> attempts) =>
+    private static ExecutionView CreateExecutionView(OpenExecution open, ImmutableArray<AttemptView> attempts) =>
         new(open.Id, open.Trigger, open.Revision, attempts)
         {
             Reason = open.KillReason ?? "",
             // InPlaceOf is shown only after the execution has ended.
-            Request = RunRequests.Of(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
+            Request = RunRequests.FromExecution(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
         };
 
-    private static ImmutableArray<WaitingJoin> WaitingOf(JobState job) =>
-        [.. job.FollowerInbox.Joins.Where(j => !j.Settled).TakeLast(WaitingShown).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.Missing(job, j)))];
+    private static ImmutableArray<WaitingJoin> GetWaitingJoins(JobState job) =>
+        [.. job.DependentInbox.Joins.Where(j => !j.Settled).TakeLast(MaxWaitingJoins).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.GetMissingParents(job, j)))];
 
-    private static ExecutionView Shorten(ExecutionView open) =>
-        !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrides
+    private static ExecutionView OmitLargeOverrides(ExecutionView open) =>
+        !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrideBytes
             ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } }
             : open;
 
-    private const string Unreported = "its node is not connected, and reports the result when it returns";
+    private const string UnreportedReason = "its node is not connected, and reports the result when it returns";
 
-    private const string InDoubt = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
+    private const string InDoubtReason = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
-    public static AttemptView Of(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
+    public static AttemptView ForAttempt(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
     {
         DateTimeOffset? started = partition.Started.TryGetValue(attempt.Id, out var at) ? at : attempt.Result?.StartedAt;
-        var waits = started is null ? OverlapRules.WhyItWaits(job, open, attempt, now) : null;
+        var waits = started is null ? OverlapRules.WhyWaiting(job, open, attempt, now) : null;
         var state = attempt.Phase switch
         {
             AttemptPhase.Armed when started is not null => AttemptState.Running,
@@ -99,9 +99,9 @@ internal static class JobViews
         {
             if (awaited is { } until) return $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}";
             if (waits is not null) return waits;
-            if (attempt.Phase == AttemptPhase.Unplaced) return PendingPlacement.Why(job, partition.Context(now), open, attempt);
-            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAbout(attempt.On)) return InDoubt;
-            if (job.Definition.IsLocal && !attempt.IsOver && !partition.Crontabs.HasDeclared(attempt.Id.Node)) return Unreported;
+            if (attempt.Phase == AttemptPhase.Unplaced) return PendingPlacement.WhyUnplaced(job, partition.CreateContext(now), open, attempt);
+            if (attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAwaited(attempt.On)) return InDoubtReason;
+            if (job.Definition.IsLocal && !attempt.IsFinished && !partition.Crontabs.HasDeclared(attempt.Id.Node)) return UnreportedReason;
             return "";
         }
     }

@@ -7,25 +7,25 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
 {
     /// <summary>Building the index costs about this many scans.</summary>
-    private const int Walks = 2;
+    private const int ScansBeforeIndexing = 2;
 
     private Dictionary<Incarnation, HashSet<JobId>>? index;
-    private int asked;
+    private int lookups;
 
     /// <summary>Jobs with an unfinished attempt on the process. Call it before this round's orders for that process are dropped.</summary>
-    public List<JobState> On(Incarnation on)
+    public List<JobState> GetJobsOn(Incarnation on)
     {
-        if (++asked <= Walks) return [.. jobs.On(on)];
+        if (++lookups <= ScansBeforeIndexing) return [.. jobs.GetJobsOn(on)];
         if (index is null)
         {
             index = [];
-            foreach (var (job, process) in jobs.Placements) Of(process).Add(job);
+            foreach (var (job, process) in jobs.Placements) GetOrAddEntry(process).Add(job);
         }
 
-        var found = Of(on);
+        var found = GetOrAddEntry(on);
         found.UnionWith(nodes.OrderedInThisRound(on));
-        return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.IsOn(job, on))];
+        return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.HasUnfinishedAttemptOn(job, on))];
     }
 
-    private HashSet<JobId> Of(Incarnation process) => index!.TryGetValue(process, out var known) ? known : index[process] = [];
+    private HashSet<JobId> GetOrAddEntry(Incarnation process) => index!.TryGetValue(process, out var known) ? known : index[process] = [];
 }

@@ -6,27 +6,27 @@ using Dcron.Core.Jobs;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Partition to the alerts actor: jobs whose durable events need an alert evaluation. Successes are not reported.</summary>
-internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) : INoSerializationVerificationNeeded
+internal sealed record JobsToEvaluate(List<(JobId Job, RunFailure? Setback)> Jobs) : INoSerializationVerificationNeeded
 {
     /// <summary>Null if no job needs an evaluation.</summary>
-    public static JobsToEvaluate? Of(IReadOnlyList<JobEvent> events)
+    public static JobsToEvaluate? FromEvents(IReadOnlyList<JobEvent> events)
     {
-        JobsToEvaluate? news = null;
+        JobsToEvaluate? result = null;
         for (var i = 0; i < events.Count; i++)
         {
-            var setback = Setback.Of(events[i]);
-            if (setback is not null || NeedsEvaluation(events[i])) (news ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
+            var setback = RunFailure.FromEvent(events[i]);
+            if (setback is not null || NeedsEvaluation(events[i])) (result ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
         }
 
-        return news;
+        return result;
     }
 
     private static bool NeedsEvaluation(JobEvent e) => e switch
     {
         JobEvent.Put put => put.Definition.Expect != Expectations.None || put.Restored,
         JobEvent.Paused paused => paused.By is Pause.ByFailureGuard or Pause.ByRunawayGuard,
-        JobEvent.ExecutionEnded ended => OverlapStreak.Counts(ended.Outcome, ended.Reason),
-        JobEvent.JoinSkipped skipped => OverlapStreak.Counts(Outcome.Skipped, skipped.Reason),
+        JobEvent.ExecutionEnded ended => OverlapStreak.IsOverlapResult(ended.Outcome, ended.Reason),
+        JobEvent.JoinSkipped skipped => OverlapStreak.IsOverlapResult(Outcome.Skipped, skipped.Reason),
         _ => false,
     };
 }

@@ -8,27 +8,27 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>The executors known to a partition. Buffers the orders for each until the round that produced them is durable.</summary>
 internal sealed class KnownNodes
 {
-    private readonly Dictionary<Incarnation, Slot> slots = [];
-    private readonly Dictionary<string, List<Slot>> byName = [];
-    private readonly Dictionary<Incarnation, List<Slot>> byPredecessor = [];
-    private readonly List<Slot> ordered = [];
-    private readonly List<Slot> uncounted = [];
+    private readonly Dictionary<Incarnation, ExecutorEntry> entries = [];
+    private readonly Dictionary<string, List<ExecutorEntry>> byName = [];
+    private readonly Dictionary<Incarnation, List<ExecutorEntry>> byPredecessor = [];
+    private readonly List<ExecutorEntry> withPendingOrders = [];
+    private readonly List<ExecutorEntry> uncounted = [];
     private readonly NodeList eligible = new();
     private HashSet<string> drained = [];
     private HashSet<Incarnation>? awaited;
 
     /// <summary>Number of executors that have not sent this partition their ledger yet. Null until the set of executors is known.</summary>
-    public int? Awaited => awaited?.Count;
+    public int? AwaitedCount => awaited?.Count;
 
     /// <summary>A live view of the nodes that can accept new work, sorted by name.</summary>
     public IReadOnlyList<NodeInfo> Eligible => eligible;
 
-    public void Await(IEnumerable<Incarnation> processes) => awaited = [.. processes.Where(process => !slots.ContainsKey(process))];
+    public void Await(IEnumerable<Incarnation> processes) => awaited = [.. processes.Where(process => !entries.ContainsKey(process))];
 
     /// <summary>A superset of the jobs that this round placed on the process. Disarm orders count, because an attempt planned and revoked in one decision is never armed.</summary>
     public IEnumerable<JobId> OrderedInThisRound(Incarnation on)
     {
-        foreach (var order in slots.GetValueOrDefault(on)?.Orders ?? [])
+        foreach (var order in entries.GetValueOrDefault(on)?.Orders ?? [])
         {
             if (order is Order.Arm arm) yield return arm.Attempt.Id.Execution.Job;
             else if (order is Order.Disarm disarm) yield return disarm.Attempt.Execution.Job;
@@ -36,95 +36,95 @@ internal sealed class KnownNodes
     }
 
     /// <param name="predecessors">Earlier processes of the node, whose attempts it reports on.</param>
-    public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
+    public void MarkReady(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {
         Forget(node.Incarnation);
         awaited?.ExceptWith(predecessors.Add(node.Incarnation));
-        var slot = slots[node.Incarnation] = new Slot(node, link, session, predecessors);
-        Add(byName, node.Name, slot);
-        foreach (var predecessor in predecessors) Add(byPredecessor, predecessor, slot);
-        Elect(node.Name);
+        var entry = entries[node.Incarnation] = new ExecutorEntry(node, link, session, predecessors);
+        Add(byName, node.Name, entry);
+        foreach (var predecessor in predecessors) Add(byPredecessor, predecessor, entry);
+        RefreshEligibility(node.Name);
     }
 
     /// <param name="why">The node's new standing.</param>
-    public void Unavailable(Incarnation on, NodeStanding why)
+    public void MarkUnavailable(Incarnation on, NodeStanding why)
     {
         awaited?.Remove(on);
-        if (!slots.TryGetValue(on, out var slot)) return;
-        (slot.Eligible, slot.Why) = (false, why);
-        Elect(slot.Node.Name);
+        if (!entries.TryGetValue(on, out var entry)) return;
+        (entry.Eligible, entry.Standing) = (false, why);
+        RefreshEligibility(entry.Node.Name);
     }
 
     /// <summary>The standing of the process's node, which may also have an earlier or later process. Null if the process is unknown.</summary>
     public RosterChange? StandingOf(Incarnation on, DateTimeOffset at)
     {
-        if (!slots.TryGetValue(on, out var slot)) return null;
-        var able = eligible.Find(slot.Node.Name);
-        var standing = able is not null ? NodeStanding.Able : slot.Eligible ? NodeStanding.Draining : slot.Why;
-        return new RosterChange(at, slot.Node.Name, standing, (able ?? slot.Node).Tags);
+        if (!entries.TryGetValue(on, out var entry)) return null;
+        var able = eligible.Find(entry.Node.Name);
+        var standing = able is not null ? NodeStanding.Able : entry.Eligible ? NodeStanding.Draining : entry.Standing;
+        return new RosterChange(at, entry.Node.Name, standing, (able ?? entry.Node).Tags);
     }
 
     /// <summary>Updates the drained nodes, and returns the processes whose drain state changed.</summary>
-    public IReadOnlyList<Incarnation> Take(Drains now)
+    public IReadOnlyList<Incarnation> ApplyDrains(Drains drains)
     {
         var before = drained;
-        drained = [.. now.Nodes.Select(drain => drain.Node)];
-        var changed = slots.Values.Select(s => s.Node).Where(node => drained.Contains(node.Name) != before.Contains(node.Name)).ToList();
-        foreach (var node in changed) Elect(node.Name);
+        drained = [.. drains.Nodes.Select(drain => drain.Node)];
+        var changed = entries.Values.Select(s => s.Node).Where(node => drained.Contains(node.Name) != before.Contains(node.Name)).ToList();
+        foreach (var node in changed) RefreshEligibility(node.Name);
         return [.. changed.Select(node => node.Incarnation)];
     }
 
     /// <summary>The process's node. Null if it is drained or the process is unknown.</summary>
-    public NodeInfo? Working(Incarnation on) => slots.TryGetValue(on, out var slot) && !drained.Contains(slot.Node.Name) ? slot.Node : null;
+    public NodeInfo? FindUndrained(Incarnation on) => entries.TryGetValue(on, out var entry) && !drained.Contains(entry.Node.Name) ? entry.Node : null;
 
-    public bool Knows(Incarnation on) => slots.ContainsKey(on);
+    public bool Knows(Incarnation on) => entries.ContainsKey(on);
 
     /// <summary>Whether the process is reachable and not stopping. Its node may be drained.</summary>
-    public bool IsEligible(Incarnation on) => slots.TryGetValue(on, out var slot) && slot.Eligible;
+    public bool IsEligible(Incarnation on) => entries.TryGetValue(on, out var entry) && entry.Eligible;
 
-    public bool IsDrained(Incarnation on) => slots.TryGetValue(on, out var slot) && drained.Contains(slot.Node.Name);
+    public bool IsDrained(Incarnation on) => entries.TryGetValue(on, out var entry) && drained.Contains(entry.Node.Name);
 
     /// <summary>Removes the process and returns its predecessors, which are left without a successor.</summary>
-    public ImmutableArray<Incarnation> Gone(Incarnation on)
+    public ImmutableArray<Incarnation> RemoveProcess(Incarnation on)
     {
-        if (Forget(on) is not { } slot) return [];
-        Elect(slot.Node.Name);
-        return slot.Predecessors;
+        if (Forget(on) is not { } entry) return [];
+        RefreshEligibility(entry.Node.Name);
+        return entry.Predecessors;
     }
 
     /// <summary>Whether a later process of the same node is known and can report what this one started.</summary>
-    public bool IsAnsweredFor(Incarnation on) => byPredecessor.ContainsKey(on);
+    public bool HasSuccessor(Incarnation on) => byPredecessor.ContainsKey(on);
 
     /// <summary>Whether the process can report what an earlier process of its node started.</summary>
-    public bool AnswersFor(Incarnation on, Incarnation earlier) => slots.TryGetValue(on, out var slot) && slot.Predecessors.Contains(earlier);
+    public bool IsSuccessorOf(Incarnation on, Incarnation earlier) => entries.TryGetValue(on, out var entry) && entry.Predecessors.Contains(earlier);
 
     /// <summary>The process responsible for this one's attempts: its successor, or else itself.</summary>
-    public Incarnation Answering(Incarnation on)
+    public Incarnation GetResponsibleProcess(Incarnation on)
     {
         // A dead process may still be known when its successor answers, and its ledger may even arrive last.
-        return byPredecessor.GetValueOrDefault(on)?.FindLast(slot => !IsAnsweredFor(slot.Node.Incarnation))?.Node.Incarnation ?? on;
+        return byPredecessor.GetValueOrDefault(on)?.FindLast(entry => !HasSuccessor(entry.Node.Incarnation))?.Node.Incarnation ?? on;
     }
 
     /// <summary>Buffers an order. It is dropped if the process is unknown, because its ledger will later show what is missing.</summary>
-    public void Order(Incarnation to, Order order)
+    public void QueueOrder(Incarnation to, Order order)
     {
-        if (!slots.TryGetValue(to, out var slot)) return;
-        if (slot.Orders.Count == 0) ordered.Add(slot);
-        slot.Orders.Add(order);
-        if (order is Order.Arm && slot.Placed++ == slot.Counted) uncounted.Add(slot);
+        if (!entries.TryGetValue(to, out var entry)) return;
+        if (entry.Orders.Count == 0) withPendingOrders.Add(entry);
+        entry.Orders.Add(order);
+        if (order is Order.Arm && entry.Placed++ == entry.Counted) uncounted.Add(entry);
     }
 
-    public void Note(NodeLoads loads)
+    public void UpdateLoads(NodeLoads loads)
     {
-        foreach (var said in loads.Nodes)
+        foreach (var reported in loads.Nodes)
         {
-            if (said is not { Armed: { } armed, Running: { } running } || !byName.TryGetValue(said.Name, out var named)) continue;
-            foreach (var slot in named)
+            if (reported is not { Armed: { } armed, Running: { } running } || !byName.TryGetValue(reported.Name, out var named)) continue;
+            foreach (var entry in named)
             {
                 // Attempts placed in the meantime are included in this report or the next.
-                slot.Placed = 0;
-                slot.Node = slot.Node with { Busy = armed + running, Capacity = said.MaxRunning ?? 0 };
-                uncounted.Add(slot);
+                entry.Placed = 0;
+                entry.Node = entry.Node with { Busy = armed + running, Capacity = reported.MaxRunning ?? 0 };
+                uncounted.Add(entry);
             }
         }
 
@@ -134,10 +134,10 @@ internal sealed class KnownNodes
     /// <summary>Adds the attempts placed since the last report to the nodes' loads.</summary>
     public void Recount()
     {
-        foreach (var slot in uncounted)
+        foreach (var entry in uncounted)
         {
-            slot.Counted = slot.Placed;
-            Elect(slot.Node.Name);
+            entry.Counted = entry.Placed;
+            RefreshEligibility(entry.Node.Name);
         }
 
         uncounted.Clear();
@@ -145,47 +145,47 @@ internal sealed class KnownNodes
 
     public void SendOrders(IActorRef self)
     {
-        foreach (var slot in ordered)
+        foreach (var entry in withPendingOrders)
         {
-            if (slot.Orders.Count == 0) continue;
-            slot.Link.Tell(new SendOrders(slot.Session, [.. slot.Orders]), self);
-            slot.Orders.Clear();
+            if (entry.Orders.Count == 0) continue;
+            entry.Link.Tell(new SendOrders(entry.Session, [.. entry.Orders]), self);
+            entry.Orders.Clear();
         }
 
-        ordered.Clear();
+        withPendingOrders.Clear();
     }
 
     // The process that reported last gets the node's work, unless it has a successor: a dead process's ledger may arrive late.
-    private void Elect(string name)
+    private void RefreshEligibility(string name)
     {
-        var slot = byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible && !IsAnsweredFor(s.Node.Incarnation));
-        if (slot is null || drained.Contains(name)) eligible.Remove(name);
-        else eligible.Set(slot.Placed == 0 ? slot.Node : slot.Node with { Busy = slot.Node.Busy + slot.Placed });
+        var entry = byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible && !HasSuccessor(s.Node.Incarnation));
+        if (entry is null || drained.Contains(name)) eligible.Remove(name);
+        else eligible.Set(entry.Placed == 0 ? entry.Node : entry.Node with { Busy = entry.Node.Busy + entry.Placed });
     }
 
-    private Slot? Forget(Incarnation on)
+    private ExecutorEntry? Forget(Incarnation on)
     {
-        if (!slots.Remove(on, out var slot)) return null;
-        slot.Orders.Clear();
-        if (slot.Placed != slot.Counted) uncounted.Remove(slot);
-        Remove(byName, slot.Node.Name, slot);
-        foreach (var predecessor in slot.Predecessors) Remove(byPredecessor, predecessor, slot);
-        return slot;
+        if (!entries.Remove(on, out var entry)) return null;
+        entry.Orders.Clear();
+        if (entry.Placed != entry.Counted) uncounted.Remove(entry);
+        Remove(byName, entry.Node.Name, entry);
+        foreach (var predecessor in entry.Predecessors) Remove(byPredecessor, predecessor, entry);
+        return entry;
     }
 
-    private static void Add<TKey>(Dictionary<TKey, List<Slot>> index, TKey key, Slot slot)
+    private static void Add<TKey>(Dictionary<TKey, List<ExecutorEntry>> index, TKey key, ExecutorEntry entry)
         where TKey : notnull
     {
-        if (!index.TryAdd(key, [slot])) index[key].Add(slot);
+        if (!index.TryAdd(key, [entry])) index[key].Add(entry);
     }
 
-    private static void Remove<TKey>(Dictionary<TKey, List<Slot>> index, TKey key, Slot slot)
+    private static void Remove<TKey>(Dictionary<TKey, List<ExecutorEntry>> index, TKey key, ExecutorEntry entry)
         where TKey : notnull
     {
-        if (index[key].Remove(slot) && index[key].Count == 0) index.Remove(key);
+        if (index[key].Remove(entry) && index[key].Count == 0) index.Remove(key);
     }
 
-    private sealed class Slot(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
+    private sealed class ExecutorEntry(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {
         public ImmutableArray<Incarnation> Predecessors { get; } = predecessors;
         public NodeInfo Node { get; set; } = node;
@@ -201,7 +201,7 @@ internal sealed class KnownNodes
         public bool Eligible { get; set; } = true;
 
         /// <summary>The reason that it is not eligible.</summary>
-        public NodeStanding Why { get; set; } = NodeStanding.Able;
+        public NodeStanding Standing { get; set; } = NodeStanding.Able;
         public List<Order> Orders { get; } = [];
     }
 }

@@ -13,7 +13,7 @@ internal sealed class NodeRoster
     public Roster Saved { get; private set; } = Roster.None;
 
     /// <summary>All changes, including unsaved ones.</summary>
-    public Roster Shown => unsaved.Count == 0 ? Saved : Saved.Add(unsaved);
+    public Roster Current => unsaved.Count == 0 ? Saved : Saved.Add(unsaved);
 
     /// <summary>Restores from a snapshot.</summary>
     public void Recover(Roster roster) => Saved = roster;
@@ -25,12 +25,12 @@ internal sealed class NodeRoster
     }
 
     /// <summary>Records a new term, after which all earlier standings are unknown.</summary>
-    public void TakeOver(DateTimeOffset at)
+    public void BeginTerm(DateTimeOffset at)
     {
-        if (!Saved.Changes.IsEmpty) unsaved.Add(RosterChange.TakenOver(at));
+        if (!Saved.Changes.IsEmpty) unsaved.Add(RosterChange.ForFailover(at));
     }
 
-    public void Note(RosterChange change)
+    public void Record(RosterChange change)
     {
         if (last.TryGetValue(change.Node, out var known) && known.Standing == change.Standing && known.Tags.SequenceEqual(change.Tags)) return;
         last[change.Node] = change;

@@ -38,25 +38,25 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     /// <summary>Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
     {
-        (Now, IsSettled) = (now, (now - partition.Since).Duration() >= 2 * times.StallAfter);
+        (Now, IsSettled) = (now, (now - partition.ActiveSince).Duration() >= 2 * times.StallAfter);
         if (firstDue.Count > 2 * partition.Jobs.Count) firstDue.Clear();
         var (since, lasting) = (new Dictionary<JobId, DateTimeOffset>(), new Dictionary<JobId, JobProblem>());
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
         // Scanning all jobs is memory-bound, so every second pass checks only the known symptoms.
         wasFullPass = !wasFullPass;
         var jobs = wasFullPass
-            ? partition.Jobs.NotOnTime(now - times.Late, Horizon + times.Late)
+            ? partition.Jobs.GetPossiblyLate(now - times.LateThreshold, Horizon + times.LateThreshold)
             : symptomSince.Keys.Select(partition.Jobs.Find).OfType<JobState>();
         foreach (var job in jobs)
         {
             if (Check(job) is not { } problem) continue;
             var first = since[job.Name] = Instants.Earlier(symptomSince.GetValueOrDefault(job.Name, now), now);
             misses.Add((job.Definition.IsLocal ? job.Definition.Crontab!.Nodes[0] : null, job.Name, problem.Reason));
-            if (now - first >= times.Hold || problem.Reason == MissReason.LineInactive) lasting[job.Name] = problem;
+            if (now - first >= times.ConfirmationPeriod || problem.Reason == MissReason.LineInactive) lasting[job.Name] = problem;
         }
 
         foreach (var job in lasting.Keys.Union(problems.Keys))
-            if (lasting.GetValueOrDefault(job) != problems.GetValueOrDefault(job)) partition.Feed.Note(job);
+            if (lasting.GetValueOrDefault(job) != problems.GetValueOrDefault(job)) partition.Feed.MarkChanged(job);
         (symptomSince, problems) = (since, lasting);
         return misses.DrainToImmutable();
     }
@@ -70,30 +70,30 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
         return due;
     }
 
-    public DateTimeOffset? StartOf(AttemptId attempt) => partition.Started.TryGetValue(attempt, out var at) ? at : null;
+    public DateTimeOffset? FindStartTime(AttemptId attempt) => partition.Started.TryGetValue(attempt, out var at) ? at : null;
 
     public bool IsWorking(string node) => Targeting.Find(partition.Nodes.Eligible, node) is not null;
 
     public bool IsInQueue(string node, SlotPool pool, DateTimeOffset ready) => partition.Sampler.IsInQueue(node, pool, ready);
 
-    public bool IsLimited(JobDefinition job) => partition.Slots.IsLimited(job);
+    public bool HasConcurrencyLimit(JobDefinition job) => partition.Slots.IsLimited(job);
 
     public TimeSpan NodeGrace(JobState job) =>
-        partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.Demand, node)) ? TimeSpan.Zero : partition.Settings.NoNodeGrace;
+        partition.Nodes.Eligible.Any(node => Targeting.Matches(job.Definition.EffectiveTarget, node)) ? TimeSpan.Zero : partition.Settings.NoNodeGrace;
 
     public string? WhyInactive(JobState job) => partition.Crontabs.WhyInactive(job.Definition);
 
     public DateTimeOffset? SuspendedUntil(string node) => partition.Crontabs.Find(node)?.SuspendedUntil;
 
     public string WhyWaiting(JobState job, OpenExecution open, OpenAttempt attempt) =>
-        StoredReason.Display(JobViews.Of(job, open, attempt, partition, Now).Reason);
+        StoredReason.Display(JobViews.ForAttempt(job, open, attempt, partition, Now).Reason);
 
     // Quarantined jobs have their own finding, and their schedule may throw.
     private JobProblem? Check(JobState job)
     {
         try
         {
-            return partition.Quarantine.FaultOf(job.Name) is null ? OutcomeCheck.Find(job, this, times.Late) : null;
+            return partition.Quarantine.FaultOf(job.Name) is null ? OutcomeCheck.Find(job, this, times.LateThreshold) : null;
         }
         catch (Exception e)
         {

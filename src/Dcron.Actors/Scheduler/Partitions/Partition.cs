@@ -22,7 +22,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public int Index { get; } = index;
 
     /// <summary>Sequence number of its first journal entry in this term. Identifies messages meant for an earlier start, which are ignored.</summary>
-    public long Began { get; set; }
+    public long StartSequenceNr { get; set; }
 
     public DcronSettings Settings { get; } = settings;
 
@@ -36,7 +36,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public KnownNodes Nodes { get; } = new();
 
-    public StoppedNodes Stopped { get; } = new(Draining.Longest(settings));
+    public StoppedNodes Stopped { get; } = new(Draining.GetMaxDuration(settings));
 
     public NodeRoster Roster { get; } = new();
 
@@ -53,13 +53,13 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public DeletedJobs Deleted { get; } = new(settings.TrashMaxAge);
 
     /// <summary>Results that still need an external notification.</summary>
-    public PendingNotifications Ends { get; } = new();
+    public PendingNotifications Notifications { get; } = new();
 
     /// <summary>The latest revocation number of each attempt being revoked, to recognize answers to earlier revocations.</summary>
     public Dictionary<AttemptId, long> Revocations { get; } = [];
 
     /// <summary>When this scheduler took over.</summary>
-    public DateTimeOffset Since { get; private set; } = DateTimeOffset.MinValue;
+    public DateTimeOffset ActiveSince { get; private set; } = DateTimeOffset.MinValue;
 
     /// <summary>Whether the partition has, or has had, a job that is placed by load.</summary>
     public bool WantsLoads { get; private set; }
@@ -67,16 +67,16 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>Slot usage under concurrency limits.</summary>
     public SlotState Slots { get; } = new(settings.Limits);
 
-    public HeldReplies Held { get; } = new();
+    public HeldReplies HeldReplies { get; } = new();
 
     /// <summary>The stream of job changes to API nodes.</summary>
     public JobFeed Feed { get; } = new(index);
 
     /// <summary>All calendars, for the snapshot. Null if there has never been one.</summary>
-    public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.Of(Jobs.Calendars);
+    public CalendarEntry? Calendars => Jobs.Calendars.Version == 0 ? null : CalendarEntry.FromCatalogue(Jobs.Calendars);
 
     /// <summary>The calendar that is being deleted, if any. Jobs may not start using it.</summary>
-    public CalendarId? ClosingCalendar { get; set; }
+    public CalendarId? CalendarBeingDeleted { get; set; }
 
     /// <summary>The latest pause rules that this partition has received.</summary>
     public PauseRules PauseRules { get; set; } = PauseRules.None;
@@ -88,7 +88,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public Inquiries Inquiries { get; } = new();
 
     /// <summary>The dependents of each job in the whole cluster.</summary>
-    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
+    public ImmutableDictionary<JobId, ImmutableArray<JobId>> Dependents { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
 
     /// <summary>The parents of each dependent job of this partition.</summary>
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
@@ -114,51 +114,51 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>Jobs that are overdue only because no node could run them. A new node wakes them.</summary>
     public HashSet<JobId> Waiting { get; } = [];
 
-    private static readonly TimeSpan Soon = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan ExpectedDueHorizon = TimeSpan.FromMinutes(1);
 
     // Attempts start on whole seconds, so planning is offset by half a second to avoid competing with them.
-    private static readonly TimeSpan BesideStarts = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan PlanningOffset = TimeSpan.FromMilliseconds(500);
 
-    private static readonly TimeSpan NodesReportWithin = TimeSpan.FromSeconds(8);
+    private static readonly TimeSpan LedgerTimeout = TimeSpan.FromSeconds(8);
 
-    public PlanningContext Context(DateTimeOffset now)
+    public PlanningContext CreateContext(DateTimeOffset now)
     {
-        var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + BesideStarts : TimeSpan.Zero;
+        var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + PlanningOffset : TimeSpan.Zero;
         return new PlanningContext(now, armAhead, Settings.NoNodeGrace, Nodes.Eligible)
         {
-            Since = Since,
-            AwaitsNodes = Settings.TakesLinks && Nodes.Awaited != 0 && !now.Reaches(Since + NodesReportWithin, NodesReportWithin),
+            ActiveSince = ActiveSince,
+            AwaitsNodes = Settings.AcceptsLinks && Nodes.AwaitedCount != 0 && !now.HasReached(ActiveSince + LedgerTimeout, LedgerTimeout),
             HasStarted = HasStarted,
-            Stopped = Stopped.At(now),
+            Stopped = Stopped.GetStoppedAt(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,
             Rollback = Options.Rollback,
             Runaway = Settings.Runaway,
             Slots = Slots,
-            Followers = Followers,
+            Dependents = Dependents,
         };
     }
 
     /// <summary>Activates the partition after recovery.</summary>
-    public void TakeOver(DateTimeOffset now)
+    public void BeginTerm(DateTimeOffset now)
     {
-        Since = now;
-        Roster.TakeOver(now);
+        ActiveSince = now;
+        Roster.BeginTerm(now);
         // Based on the clock, so that the numbers keep increasing if the partition restarts within a term.
         lastRevocation = now.UtcTicks;
-        var context = Context(now);
+        var context = CreateContext(now);
         foreach (var job in Jobs.All)
         {
             Requeue(job.Name, job, context);
-            Crontabs.Note(null, job.Definition);
+            Crontabs.UpdateIndexes(null, job.Definition);
         }
     }
 
     /// <summary>The nodes that may still start what a pause, an edit or a delete has stopped.</summary>
-    public IEnumerable<string> Unconfirmed(JobState? job)
+    public IEnumerable<string> GetUnconfirmedNodes(JobState? job)
     {
         if (Crontabs.UnconfirmedPause(job) is { } node) return [node];
-        if (job is not { Revoking: true }) return [];
+        if (job is not { IsRevoking: true }) return [];
         return job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Revoking).Select(attempt => attempt.Id.Node);
     }
 
@@ -167,11 +167,11 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
 
     /// <summary>Until when a departed process's attempts stay open for a successor to adopt. Null if they are not awaited.</summary>
-    public DateTimeOffset? AwaitedUntil(Incarnation on) => UncertainNodes.Until(on) is { } until && ReturnGraces.Of(on) > TimeSpan.Zero ? until : null;
+    public DateTimeOffset? AwaitedUntil(Incarnation on) => UncertainNodes.GetDeadline(on) is { } until && ReturnGraces.GetGrace(on) > TimeSpan.Zero ? until : null;
 
     /// <summary>Builds the journal entry for the events, including the state that must be durable no later than they are.</summary>
     public PartitionEvents NewEntry(ImmutableArray<JobEvent> events) =>
-        new(events) { Roster = Roster.TakeUnsaved(), Adopting = ReturnGraces.TakeUnsaved(), OwesEnds = Settings.Notifies };
+        new(events) { Roster = Roster.TakeUnsaved(), Adopting = ReturnGraces.TakeUnsaved(), NeedsNotification = Settings.HasNotifier };
 
     /// <summary>Replays one journal entry, and queues the records that the history may have missed.</summary>
     /// <param name="followsGap">True if earlier entries are missing. Events that depend on them are skipped, so that recovery can continue.</param>
@@ -179,7 +179,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     {
         Roster.Recover(entry.Roster);
         ReturnGraces.Recover(entry.Adopting);
-        Ends.Apply(entry);
+        Notifications.Apply(entry);
         foreach (var e in entry.Events)
         {
             var before = Jobs.Find(e.Job);
@@ -195,9 +195,9 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
                 continue;
             }
 
-            if (before is not null) Closed.Note(before, e);
-            Deleted.Note(before, e);
-            if (before is not null) Effects.Record(this, e, before);
+            if (before is not null) Closed.Apply(before, e);
+            Deleted.Apply(before, e);
+            if (before is not null) Effects.QueueHistoryRecords(this, e, before);
         }
     }
 
@@ -218,7 +218,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         PauseRules = snapshot.PauseRules;
         Roster.Recover(snapshot.Roster);
         ReturnGraces.Recover(snapshot.Adopting);
-        Ends.Recover(snapshot.OwedEnds);
+        Notifications.Recover(snapshot.PendingNotifications);
     }
 
     public PartitionSnapshot Snapshot(long term, DateTimeOffset now)
@@ -232,17 +232,17 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
             Adopting = ReturnGraces.Snapshot(Nodes, Jobs),
             Ended = Closed.Snapshot(now),
             Deleted = Deleted.Snapshot(now),
-            OwedEnds = Settings.Notifies ? Ends.All : [],
+            PendingNotifications = Settings.HasNotifier ? Notifications.All : [],
             Term = term,
         };
     }
 
     /// <summary>The partition's next due time. Null if nothing is due within a minute.</summary>
-    public ExpectedDue? Expected(DateTimeOffset now)
+    public ExpectedDue? GetNextExpectedDue(DateTimeOffset now)
     {
         if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null) return null;
         if (job.CooldownUntil is { } until && job.NextDue < until) return null;
-        if (job.NextDue is not { } due || due >= now + Soon || job.Definition.WhyExcluded(due) is not null) return null;
+        if (job.NextDue is not { } due || due >= now + ExpectedDueHorizon || job.Definition.WhyExcluded(due) is not null) return null;
         return new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone);
     }
 
@@ -251,7 +251,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         var jobs = Jobs.OpenSince(Sampler.Cutoff(now))
             .Where(job => job.Definition.Crontab is not { IsLocal: true } line || Outcomes.IsWorking(line.Nodes[0]))
             .Where(job => Quarantine.FaultOf(job.Name) is null);
-        var context = new SampleContext(now, Since, Started, Nodes.Eligible, Jobs.Find, UncertainNodes.IsAbout);
+        var context = new SampleContext(now, ActiveSince, Started, Nodes.Eligible, Jobs.Find, UncertainNodes.IsAwaited);
         return Sampler.Sample(jobs, context) with
         {
             Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })],
@@ -262,8 +262,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public void Requeue(JobId id, JobState? job, PlanningContext context)
     {
         Waiting.Remove(id);
-        UndeliveredEnds.Note(id, job);
-        Inquiries.Note(id, job, context.Now);
+        UndeliveredEnds.Track(id, job);
+        Inquiries.Track(id, job, context.Now);
         if (job is null)
         {
             Queue.Set(id, null);
@@ -274,8 +274,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         try
         {
             var next = job.NextDue;
-            Queue.Set(id, Planning.WakeAt(job, next, context));
-            if (next <= context.Horizon && !job.Revoking) Waiting.Add(id);
+            Queue.Set(id, Planning.GetWakeTime(job, next, context));
+            if (next <= context.Horizon && !job.IsRevoking) Waiting.Add(id);
         }
         catch (Exception e)
         {

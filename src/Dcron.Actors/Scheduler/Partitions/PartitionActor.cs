@@ -42,27 +42,27 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private readonly SnapshotPace snapshots;
     private readonly WakeTimer timer;
     private readonly List<object> inbox = [];
-    private readonly List<ExecutionId> endsTold = [];
+    private readonly List<ExecutionId> settledNotifications = [];
     private readonly ICanTell notifier = Context.ActorSelection($"/user/{ClusterPeers.NotifierName}");
     private PartitionRound? inFlight;
     private DateTimeOffset? inFlightSince;
     private TimeSpan? lastWrite;
     private bool up;
-    private bool followersKnown;
+    private bool dependentsKnown;
     private bool awaitsStoreCheck;
     private bool awaitsPauses;
-    private bool roundAsked;
+    private bool isRoundRequested;
     private DateTimeOffset? repeatRevocationsAt;
     private (long Through, bool HasGap) replayed;
     private long previousSnapshot;
-    private bool loadsAsked;
+    private bool hasRequestedLoads;
 
     public PartitionActor(
         int index, long term, DcronSettings settings, PartitionOptions options, IActorRef scheduler, ICanTell history, IActorRef mediator, TimeProvider clock)
     {
         (this.index, this.term, this.scheduler, this.history, this.mediator, this.clock) = (index, term, scheduler, history, mediator, clock);
         partition = new Partition(settings, Context.GetLogger(), index, options);
-        (awaitsStoreCheck, awaitsPauses) = (settings.KeepsList, options.StartsPaused);
+        (awaitsStoreCheck, awaitsPauses) = (settings.UsesMembershipTable, options.StartsPaused);
         snapshots = new SnapshotPace(partition);
         timer = new WakeTimer(clock, Self);
     }
@@ -92,7 +92,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         switch (message)
         {
             // Recovery from a later term's snapshot skips that term's TermEntered, so check the term here too.
-            case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term: throw IsOver(taken);
+            case SnapshotOffer { Snapshot: PartitionSnapshot { Term: var taken } } when taken > term: throw CreateTermEndedError(taken);
             case SnapshotOffer { Snapshot: PartitionSnapshot snapshot } offer:
                 partition.Recover(snapshot);
                 previousSnapshot = offer.Metadata.SequenceNr;
@@ -106,33 +106,33 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 snapshots.Count(entry);
                 break;
             case PauseRules rules: partition.PauseRules = rules; break;
-            case TermEntered entered when entered.Term > term: throw IsOver(entered.Term);
+            case TermEntered entered when entered.Term > term: throw CreateTermEndedError(entered.Term);
             case TermEntered: break;
             case RecoveryCompleted:
                 // After a store failover it may have recovered a stale state before the node has noticed the rollback.
-                if (awaitsStoreCheck) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new AskBelongs(), Self);
-                Enter();
+                if (awaitsStoreCheck) Context.ActorSelection($"/user/{ClusterPeers.MembershipName}").Tell(new VerifyMembership(), Self);
+                EnterTerm();
                 break;
             default: throw new InvalidOperationException($"Partition {index}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
         }
     }
 
-    private InvalidOperationException IsOver(long next) => new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
+    private InvalidOperationException CreateTermEndedError(long next) => new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
 
     // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
-    private void Enter() => Persist(new TermEntered(term), _ =>
+    private void EnterTerm() => Persist(new TermEntered(term), _ =>
     {
-        (up, partition.Began) = (true, LastSequenceNr);
-        partition.TakeOver(clock.Now());
-        if (partition.Slots.IsInUse) scheduler.Tell(TellSlots());
+        (up, partition.StartSequenceNr) = (true, LastSequenceNr);
+        partition.BeginTerm(clock.Now());
+        if (partition.Slots.IsInUse) scheduler.Tell(BuildSlotReport());
         scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
-        AskRound();
+        RequestRound();
     });
 
-    private SlotsNoted TellSlots()
+    private SlotsReported BuildSlotReport()
     {
-        var context = partition.Context(clock.Now());
-        return new SlotsNoted(index, partition.Began, 0, [.. partition.Jobs.All.Select(j => partition.Slots.Change(j.Name, j, context)).OfType<JobSlots>()])
+        var context = partition.CreateContext(clock.Now());
+        return new SlotsReported(index, partition.StartSequenceNr, 0, [.. partition.Jobs.All.Select(j => partition.Slots.UpdateUsage(j.Name, j, context)).OfType<JobSlots>()])
         {
             Limits = partition.Slots.Limits,
         };
@@ -142,81 +142,81 @@ internal sealed class PartitionActor : UntypedPersistentActor
     {
         switch (message)
         {
-            case Wake: AskRound(); break;
-            case DependentsKnown m: TakeFollowers(m); break;
-            case Belongs: awaitsStoreCheck = false; AskRound(); break;
-            case FollowPauses m when awaitsPauses: awaitsPauses = false; inbox.Insert(0, m); AskRound(); break;
-            case ProjectionFollows m: partition.Feed.Take(m, clock.Now()); AskRound(); break;
-            case StartRound: roundAsked = false; Work(); break;
-            case AskBeat m: Answer(m); break;
-            case SchedulerRecorded m: partition.Outbox.Acknowledge(m.Number); AskRound(); break;
-            case EndsTold m: endsTold.AddRange(m.Executions); AskRound(); break;
-            case NodeLoads m: partition.Nodes.Note(m); break;
-            case Recorded m: Take(m); break;
-            case SaveSnapshotSuccess m: DeleteOld(m.Metadata.SequenceNr); break;
+            case Wake: RequestRound(); break;
+            case DependentsKnown m: OnDependentsKnown(m); break;
+            case MembershipVerified: awaitsStoreCheck = false; RequestRound(); break;
+            case ApplyPauses m when awaitsPauses: awaitsPauses = false; inbox.Insert(0, m); RequestRound(); break;
+            case ProjectionSubscribed m: partition.Feed.Subscribe(m, clock.Now()); RequestRound(); break;
+            case StartRound: isRoundRequested = false; RunRound(); break;
+            case HeartbeatPing m: AnswerHeartbeat(m); break;
+            case SchedulerRecorded m: partition.Outbox.Acknowledge(m.Number); RequestRound(); break;
+            case NotificationsSettled m: settledNotifications.AddRange(m.Executions); RequestRound(); break;
+            case NodeLoads m: partition.Nodes.UpdateLoads(m); break;
+            case HistoryChecked m: OnHistoryChecked(m); break;
+            case SaveSnapshotSuccess m: TrimJournal(m.Metadata.SequenceNr); break;
             case SaveSnapshotFailure m:
                 Context.GetLogger().Warning(m.Cause, "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.", index);
                 break;
             case DeleteMessagesSuccess or DeleteSnapshotsSuccess: break;
             case DeleteMessagesFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old events could not be deleted.", index); break;
             case DeleteSnapshotsFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old snapshots could not be deleted.", index); break;
-            default: inbox.Add(message); AskRound(); break;
+            default: inbox.Add(message); RequestRound(); break;
         }
     }
 
     // Checks whether the history has all attempts of recent executions. Until it does, API nodes must know that its record is partial.
-    private void AskHistory(DateTimeOffset now)
+    private void CheckHistory(DateTimeOffset now)
     {
-        foreach (var id in partition.Closed.TakeAsks(now))
+        foreach (var id in partition.Closed.TakeDueChecks(now))
             _ = history.Ask<RangeRead>(new ReadRange(id.Job, id.Due.AddSeconds(-1), id.Due), partition.Settings.ClientTimeout)
-                .PipeTo(Self, Self, success: read => new Recorded(id, read.Range), failure: _ => new Recorded(id, null));
+                .PipeTo(Self, Self, success: read => new HistoryChecked(id, read.Range), failure: _ => new HistoryChecked(id, null));
     }
 
-    private void Take(Recorded answer)
+    private void OnHistoryChecked(HistoryChecked answer)
     {
-        if (answer.Range is not { } range || !partition.Closed.Take(answer.Execution, range, clock.Now())) return;
-        partition.Feed.Note(answer.Execution.Job);
-        AskRound();
+        if (answer.Range is not { } range || !partition.Closed.ConfirmRecorded(answer.Execution, range, clock.Now())) return;
+        partition.Feed.MarkChanged(answer.Execution.Job);
+        RequestRound();
     }
 
-    private void TakeFollowers(DependentsKnown known)
+    private void OnDependentsKnown(DependentsKnown known)
     {
-        partition.Feed.NoteFollowers(partition.Jobs, partition.Followers, known);
-        (partition.Followers, followersKnown) = (known.Followers, true);
-        AskRound();
+        partition.Feed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
+        (partition.Dependents, dependentsKnown) = (known.Dependents, true);
+        RequestRound();
     }
 
     // Messages already in the mailbox precede StartRound, and so join the same round.
-    private void AskRound()
+    private void RequestRound()
     {
-        if (!up || !followersKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || roundAsked) return;
-        roundAsked = true;
+        if (!up || !dependentsKnown || awaitsStoreCheck || awaitsPauses || inFlight is not null || isRoundRequested) return;
+        isRoundRequested = true;
         Self.Tell(StartRound.Instance);
     }
 
-    private void Work()
+    private void RunRound()
     {
         var now = clock.Now();
         var round = new PartitionRound(partition, now);
         foreach (var message in inbox)
-            if (!round.Take(message)) Unhandled(message);
+            if (!round.Handle(message)) Unhandled(message);
         inbox.Clear();
         round.ReviewCrontabs();
-        round.TakeDoubts();
-        round.TakeDue(partition.Queue.TakeDue(now));
+        round.ProcessNodeWaits();
+        round.PlanDueJobs(partition.Queue.TakeDue(now));
         RepeatRevocations(round, now);
-        if (round.Events.Count == 0 && round.Calendars is null && round.NewRules is null && endsTold.Count == 0 && !partition.ReturnGraces.MustSave)
+        if (round.Events.Count == 0 && round.Calendars is null && round.NewRules is null && settledNotifications.Count == 0 && !partition.ReturnGraces.MustSave)
         {
-            Conclude(round);
+            CompleteRound(round);
             return;
         }
 
         (inFlight, inFlightSince) = (round, now);
         List<object> entries = [];
-        foreach (var part in round.Events.InParts(MaxEventsInEntry)) entries.Add(partition.NewEntry(part).Through(Formats));
+        foreach (var part in round.Events.InBatches(MaxEventsInEntry)) entries.Add(partition.NewEntry(part).WithAllowedFormat(Formats));
         if (partition.ReturnGraces.MustSave) entries.Add(partition.NewEntry([]));
-        if (endsTold.Count > 0) entries.Add(new PartitionEvents([]) { EndsTold = [.. endsTold] });
-        endsTold.Clear();
+        if (settledNotifications.Count > 0) entries.Add(new PartitionEvents([]) { SettledNotifications = [.. settledNotifications] });
+        settledNotifications.Clear();
         if (round.Calendars is { } calendars) entries.Add(calendars);
         if (round.NewRules is { } rules) entries.Add(rules);
         var (left, began) = (entries.Count, clock.GetTimestamp());
@@ -225,73 +225,73 @@ internal sealed class PartitionActor : UntypedPersistentActor
             if (entry is PartitionEvents events)
             {
                 snapshots.Count(events);
-                partition.Ends.Apply(events);
+                partition.Notifications.Apply(events);
             }
 
             if (--left > 0) return;
             lastWrite = clock.Now() - now;
             (inFlight, inFlightSince) = (null, null);
             var (writing, durable) = (clock.GetElapsedTime(began), clock.GetUtcNow());
-            JournalMeters.Written(writing, round.Events.Count);
-            Conclude(round);
+            JournalMeters.RecordJournalWrite(writing, round.Events.Count);
+            CompleteRound(round);
             OutcomeMeters.Count(round.Events);
-            round.Spans?.Tell(term, writing, durable);
-            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()).Through(Formats));
+            round.Spans?.Emit(term, writing, durable);
+            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()).WithAllowedFormat(Formats));
         });
     }
 
     // Does not answer while a journal write is stuck, so that the watchdog detects it.
-    private void Answer(AskBeat asked)
+    private void AnswerHeartbeat(HeartbeatPing asked)
     {
         var now = clock.Now();
-        if (inFlightSince is { } since && now - since > WatchdogActor.Patience) return;
-        Sender.Tell(new BeatTaken(asked.Index, asked.Number, partition.Expected(now)));
-        scheduler.Tell(new JournalNoted(index, new JournalView(PersistenceId, LastSequenceNr, previousSnapshot, lastWrite)));
+        if (inFlightSince is { } since && now - since > WatchdogActor.HeartbeatTimeout) return;
+        Sender.Tell(new HeartbeatPong(asked.Index, asked.Number, partition.GetNextExpectedDue(now)));
+        scheduler.Tell(new JournalReported(index, new JournalView(PersistenceId, LastSequenceNr, previousSnapshot, lastWrite)));
     }
 
     private void RepeatRevocations(PartitionRound round, DateTimeOffset now)
     {
-        if (repeatRevocationsAt is not { } at || !now.Reaches(at, RepeatRevocationAfter)) return;
+        if (repeatRevocationsAt is not { } at || !now.HasReached(at, RepeatRevocationAfter)) return;
         repeatRevocationsAt = round.RepeatRevocations() ? now + RepeatRevocationAfter : null;
     }
 
-    private void Conclude(PartitionRound round)
+    private void CompleteRound(PartitionRound round)
     {
         // Send these before the replies: a client may follow up at once with a request that depends on them.
         foreach (var message in round.ToScheduler) scheduler.Tell(message);
-        var updates = round.Conclude(Self);
-        if (round.Slots is { } slots) scheduler.Tell(slots);
+        var updates = round.Complete(Self);
+        if (round.SlotReport is { } slots) scheduler.Tell(slots);
         foreach (var part in MessageBudget.Split(updates, MaxUpdates, MessageSize.Of)) mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
         var now = clock.Now();
-        foreach (var message in partition.UndeliveredEnds.Due(partition.Jobs, now)) scheduler.Tell(message);
-        foreach (var inquiry in partition.Inquiries.Due(partition.Jobs, now)) scheduler.Tell(inquiry);
-        foreach (var send in partition.Outbox.Due(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
-        AskHistory(now);
-        if (partition.Settings.Notifies) Notify(updates, now);
-        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
+        foreach (var message in partition.UndeliveredEnds.TakeDue(partition.Jobs, now)) scheduler.Tell(message);
+        foreach (var inquiry in partition.Inquiries.TakeDue(partition.Jobs, now)) scheduler.Tell(inquiry);
+        foreach (var send in partition.Outbox.TakeDue(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
+        CheckHistory(now);
+        if (partition.Settings.HasNotifier) Notify(updates, now);
+        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.FromEvents(round.Events) is { } news) scheduler.Tell(news);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
-        var untold = partition.Feed.Tell(partition, term, now, Self);
-        timer.At(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.Held.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AnswerWithin : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Ends.RepeatAt, partition.Closed.Next));
-        AskLoads();
-        if (inbox.Count > 0 || endsTold.Count > 0 || untold) AskRound();
+        var hasMoreUpdates = partition.Feed.SendUpdates(partition, term, now, Self);
+        timer.WakeAt(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.HeldReplies.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AcknowledgementTimeout : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Notifications.RepeatAt, partition.Closed.Next));
+        RequestLoads();
+        if (inbox.Count > 0 || settledNotifications.Count > 0 || hasMoreUpdates) RequestRound();
     }
 
     private void Notify(IEnumerable<Update> updates, DateTimeOffset now)
     {
         ImmutableArray<ExecutionId> started = [.. updates.OfType<Update.AttemptStarted>().Where(u => u.Attempt.Number == 1).Select(u => u.Attempt.Execution)];
         if (!started.IsEmpty) notifier.Tell(new ExecutionsStarted(started), Self);
-        if (partition.Ends.Due(now) is { IsEmpty: false } ended) notifier.Tell(new ExecutionsEnded(ended), Self);
+        if (partition.Notifications.TakeDue(now) is { IsEmpty: false } ended) notifier.Tell(new ExecutionsEnded(ended), Self);
     }
 
-    private void AskLoads()
+    private void RequestLoads()
     {
-        if (loadsAsked || !partition.WantsLoads) return;
-        loadsAsked = true;
+        if (hasRequestedLoads || !partition.WantsLoads) return;
+        hasRequestedLoads = true;
         scheduler.Tell(new LoadsWanted());
     }
 
     // Keep two snapshots and the events since the older one, so that a corrupt newer snapshot loses nothing.
-    private void DeleteOld(long saved)
+    private void TrimJournal(long saved)
     {
         if (previousSnapshot > 0)
         {
@@ -308,5 +308,5 @@ internal sealed class PartitionActor : UntypedPersistentActor
     }
 
     /// <param name="Range">The history's records for the execution's due time. Null if it did not answer.</param>
-    private sealed record Recorded(ExecutionId Execution, RecordedRange? Range) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record HistoryChecked(ExecutionId Execution, RecordedRange? Range) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 }

@@ -7,40 +7,40 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Answers client queries from a partition's state.</summary>
 internal static class PartitionQueries
 {
-    public static object AnswerIn(this FindJob query, Partition partition, DateTimeOffset now)
+    public static object Evaluate(this FindJob query, Partition partition, DateTimeOffset now)
     {
         var job = partition.Jobs.Find(query.Job);
         var found = job is { Deleted: false }
-            ? new JobFound(JobViews.Of(job, partition, now)) { Calendars = job.Definition.Applied, Roster = query.WithRoster ? partition.Roster.Shown : Roster.None }
+            ? new JobFound(JobViews.ForJob(job, partition, now)) { Calendars = job.Definition.AppliedCalendars, Roster = query.WithRoster ? partition.Roster.Current : Roster.None }
             : new JobFound(null);
         if (query.WithDeleted) found = found with { Deleted = partition.Deleted.Find(query.Job, now) };
         return !query.WithRuns ? found : found with
         {
-            Left = job is { Deleted: true } ? JobViews.OpenOf(job, partition, now) : [],
-            Closed = [.. partition.Closed.Of(query.Job, now).Select(JobViews.OfEnded)],
+            Left = job is { Deleted: true } ? JobViews.ForOpenExecutions(job, partition, now) : [],
+            Closed = [.. partition.Closed.ForJob(query.Job, now).Select(JobViews.ForEndedExecution)],
         };
     }
 
-    public static object AnswerIn(this ListJobs query, Partition partition, DateTimeOffset now)
+    public static object Evaluate(this ListJobs query, Partition partition, DateTimeOffset now)
     {
         if (query.Deleted)
         {
-            var (deleted, more) = partition.Deleted.After(query.After, query.Limit, now);
+            var (deleted, more) = partition.Deleted.ListAfter(query.After, query.Limit, now);
             return new JobsListed([], more) { Deleted = deleted };
         }
 
-        var jobs = partition.Jobs.After(query.After, query.Limit).ToList();
-        return new JobsListed([.. jobs.Take(query.Limit).Select(j => JobViews.Of(j, partition, now))], jobs.Count > query.Limit);
+        var jobs = partition.Jobs.ListAfter(query.After, query.Limit).ToList();
+        return new JobsListed([.. jobs.Take(query.Limit).Select(j => JobViews.ForJob(j, partition, now))], jobs.Count > query.Limit);
     }
 
-    public static object AnswerIn(this AskEarlier query, Partition partition, DateTimeOffset now) =>
+    public static object Evaluate(this AskEarlier query, Partition partition, DateTimeOffset now) =>
         partition.Jobs.Find(query.Job) is { Deleted: false } job ? new EarlierFound(true, job.EarlierDefinitions) : new EarlierFound(false, []);
 
-    public static object AnswerIn(this AskOpen query, Partition partition, DateTimeOffset now)
+    public static object Evaluate(this AskOpen query, Partition partition, DateTimeOffset now)
     {
         var job = partition.Jobs.Find(query.Id.Job);
-        if (job?.Find(query.Id) is { } open) return new OpenFound(JobViews.Of(job, open, partition, now));
-        return new OpenFound(null) { Closed = partition.Closed.Find(query.Id, now) is { } closed ? JobViews.OfEnded(closed) : null };
+        if (job?.Find(query.Id) is { } open) return new OpenFound(JobViews.ForExecution(job, open, partition, now));
+        return new OpenFound(null) { Closed = partition.Closed.Find(query.Id, now) is { } closed ? JobViews.ForEndedExecution(closed) : null };
     }
 }
 

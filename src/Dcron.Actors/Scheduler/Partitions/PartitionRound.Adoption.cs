@@ -12,16 +12,16 @@ internal sealed partial class PartitionRound
 {
     private bool isEndingWait;
 
-    /// <param name="there">The jobs with open attempts on the process or on its predecessors.</param>
-    private void NoteReturnGrace(NodeReady ready, List<JobState> there)
+    /// <param name="affectedJobs">The jobs with open attempts on the process or on its predecessors.</param>
+    private void UpdateReturnGraces(NodeReady ready, List<JobState> affectedJobs)
     {
         var self = ready.Node.Incarnation;
         // The ledger of a dead process may arrive after that of its successor.
-        if (partition.Nodes.IsAnsweredFor(self)) return;
-        partition.ReturnGraces.Note(self, ready.Node, ready.ReturnGrace, hasWork: there.Exists(job => JobTable.IsOn(job, self)));
+        if (partition.Nodes.HasSuccessor(self)) return;
+        partition.ReturnGraces.Record(self, ready.Node, ready.ReturnGrace, hasWork: affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, self)));
         foreach (var predecessor in ready.Predecessors)
         {
-            if (there.Exists(job => JobTable.IsOn(job, predecessor))) partition.ReturnGraces.Note(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
+            if (affectedJobs.Exists(job => JobTable.HasUnfinishedAttemptOn(job, predecessor))) partition.ReturnGraces.Record(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
             else partition.ReturnGraces.Forget(predecessor);
         }
     }
@@ -31,52 +31,52 @@ internal sealed partial class PartitionRound
     {
         foreach (var entry in ready.Entries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
         {
-            var isWanted = FindOpen(entry.Id) is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } attempt
-                && MaySpeakOf(ready.Node.Incarnation, attempt, null);
-            if (!isWanted) partition.Nodes.Order(ready.Node.Incarnation, new Order.CutOff(entry.Id));
+            var isWanted = FindOpenAttempt(entry.Id) is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } attempt
+                && MayReportOn(ready.Node.Incarnation, attempt, null);
+            if (!isWanted) partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.CutOff(entry.Id));
         }
     }
 
     // An operator declared that these nodes will not return. Skip eligible ones: they have returned, or will adopt their commands after a restart.
-    private void Take(DownNodes down)
+    private void HandleDownNodes(DownNodes down)
     {
-        foreach (var record in partition.ReturnGraces.OfNodes(down.Nodes))
+        foreach (var record in partition.ReturnGraces.FindByNodes(down.Nodes))
         {
             if (partition.Nodes.IsEligible(record.Supervisor)) continue;
-            if (partition.UncertainNodes.IsAbout(record.Process)) partition.Options.ReturnGraceLog.Downed(partition.Log, record);
+            if (partition.UncertainNodes.IsAwaited(record.Process)) partition.Options.ReturnGraceLog.LogNodeDowned(partition.Log, record);
             partition.ReturnGraces.Withdraw(record);
             // After the withdrawal, the successor's departure would no longer settle this process, so settle it now.
-            if (record.Supervisor != record.Process) Take(new NodeGone(record.Process));
+            if (record.Supervisor != record.Process) HandleNodeGone(new NodeGone(record.Process));
             partition.UncertainNodes.Expire(record.Process, now);
         }
     }
 
     private void StartWaiting(NodeGone gone)
     {
-        var until = now + WaitFor(gone.On);
+        var until = now + GetGracePeriod(gone.On);
         partition.UncertainNodes.Add(gone, until);
-        if (partition.ReturnGraces.Find(gone.On) is { } process) partition.Options.ReturnGraceLog.Began(partition.Log, process, until);
+        if (partition.ReturnGraces.Find(gone.On) is { } process) partition.Options.ReturnGraceLog.LogWaitStarted(partition.Log, process, until);
     }
 
     private void StopWaiting(NodeGone gone)
     {
-        if (partition.ReturnGraces.Find(gone.On) is { } process && HasOpenOn(gone.On)) partition.Options.ReturnGraceLog.Expired(partition.Log, process);
+        if (partition.ReturnGraces.Find(gone.On) is { } process && HasOpenAttemptsOn(gone.On)) partition.Options.ReturnGraceLog.LogWaitExpired(partition.Log, process);
         isEndingWait = true;
-        ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, Doubt.Expired));
+        ApplyToJobsOn(gone.On, d => Results.HandleNodeGone(d, gone.On, gone.StoppedBy, InDoubtPolicy.Expired));
         isEndingWait = false;
         partition.ReturnGraces.Forget(gone.On);
     }
 
     // Only after a wait: a node that is back at once records a more exact reason, which a record with a start time could replace (see Evidence).
-    private DateTimeOffset? StartOfAwaited(JobEvent e) =>
+    private DateTimeOffset? GetStartOfExpiredAttempt(JobEvent e) =>
         isEndingWait && e is JobEvent.AttemptFinished lost && partition.Started.TryGetValue(lost.Attempt, out var at) ? at : null;
 
     /// <summary>How long the attempts of a process stay open once it is gone.</summary>
-    private TimeSpan WaitFor(Incarnation on) =>
-        partition.ReturnGraces.Of(on) is var grace && grace > partition.Settings.DoubtGrace ? grace : partition.Settings.DoubtGrace;
+    private TimeSpan GetGracePeriod(Incarnation on) =>
+        partition.ReturnGraces.GetGrace(on) is var grace && grace > partition.Settings.DoubtGrace ? grace : partition.Settings.DoubtGrace;
 
-    private TimeSpan LongestWait(JobState job) =>
-        job.Open.SelectMany(open => open.Attempts).Select(attempt => WaitFor(attempt.On)).Append(partition.Settings.DoubtGrace).Max();
+    private TimeSpan GetLongestGracePeriod(JobState job) =>
+        job.Open.SelectMany(open => open.Attempts).Select(attempt => GetGracePeriod(attempt.On)).Append(partition.Settings.DoubtGrace).Max();
 
-    private Doubt DoubtAbout(Incarnation on) => partition.ReturnGraces.Of(on) > TimeSpan.Zero ? Doubt.AwaitsAll : Doubt.AwaitsUnconfirmed;
+    private InDoubtPolicy GetDoubtMode(Incarnation on) => partition.ReturnGraces.GetGrace(on) > TimeSpan.Zero ? InDoubtPolicy.AwaitsAll : InDoubtPolicy.AwaitsUnconfirmed;
 }

@@ -10,31 +10,31 @@ namespace Dcron.Actors.Scheduler.Partitions;
 // Synchronizes the jobs of watched crontab lines with their nodes' reports.
 internal sealed partial class PartitionRound
 {
-    private static readonly TimeSpan NodesDeclareWithin = TimeSpan.FromSeconds(10);
-    private static readonly TimeSpan SweepEvery = TimeSpan.FromHours(1);
-    private static readonly TimeSpan AbsentNodesKeptFor = TimeSpan.FromDays(7);
+    private static readonly TimeSpan DeclarationTimeout = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SweepInterval = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AbsentNodeRetention = TimeSpan.FromDays(7);
 
     private HashSet<Incarnation>? askedToSync;
 
     private CrontabTable Crontabs => partition.Crontabs;
 
-    private bool AwaitsDeclarations => !now.Reaches(partition.Since + NodesDeclareWithin, NodesDeclareWithin);
+    private bool AwaitsDeclarations => !now.HasReached(partition.ActiveSince + DeclarationTimeout, DeclarationTimeout);
 
-    private void Take(CrontabsReported reported)
+    private void HandleCrontabsReported(CrontabsReported reported)
     {
-        var answer = Answer(reported);
+        var answer = ProcessCrontabReport(reported);
         replies.Add(self => reported.Asker.Tell(answer, self));
     }
 
-    private CrontabsAnswered Answer(CrontabsReported reported)
+    private CrontabsAnswered ProcessCrontabReport(CrontabsReported reported)
     {
         var (node, report) = (reported.Node, reported.Report);
-        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.IsAnsweredFor(node.Incarnation)) return CrontabAnswers.Rejection(report);
+        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation)) return CrontabAnswers.Rejection(report);
         if (report.Declaration is { } declaration)
         {
             // An older release would treat a mirror as an ordinary job and run it on any node.
-            if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryPass(StoreFormat.V3))
-                return CrontabAnswers.Rejection(report, gate.HoldersOf(StoreFormat.V3));
+            if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryEnable(StoreFormat.V3))
+                return CrontabAnswers.Rejection(report, gate.GetBlockingNodes(StoreFormat.V3));
             Declare(new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index));
         }
 
@@ -42,7 +42,7 @@ internal sealed partial class PartitionRound
         watching.SuspendedUntil = report.IsClockSetBack ? report.Clock : null;
         watching.MustResetClock &= report.IsClockSetBack;
         Reconcile(watching, report);
-        var answer = new CrontabAnswers(partition, watching, now).To(report, AwaitsDeclarations);
+        var answer = new CrontabAnswers(partition, watching, now).Build(report, AwaitsDeclarations);
         watching.Paused = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
         return answer;
     }
@@ -63,39 +63,39 @@ internal sealed partial class PartitionRound
     {
         var (name, latest) = (node.Node.Name, Instants.Later(now, report.Clock));
         foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
-            Define(line.Job, Instants.Earlier(line.Since, now), OwnPause(node, line));
+            SaveLineJob(line.Job, Instants.Earlier(line.Since, now), GetOwnPause(node, line));
         // The node's clock was reset, or its state was lost.
         foreach (var id in Crontabs.JobsOf(name).Where(id => IsMirrorOn(name, id) && ClockResets.IsAhead(partition.Jobs.Find(id)!.Cursor, latest)).ToList())
             Apply(id, decision => ClockResets.Rewind(decision, report.Clock));
-        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job)).Concat(GapsIn(node, report)).OrderBy(skip => skip.Through))
+        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job)).Concat(FindGaps(node, report)).OrderBy(skip => skip.Through))
             Apply(skip.Job, decision => Mirrors.Record(decision, skip));
-        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) Record(run, report.Clock);
+        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) RecordLocalRun(run, report.Clock);
 
         var (known, paused) = (report.Results.Runs.Select(run => run.Execution.Id).ToHashSet(), report.Paused.ToHashSet());
         foreach (var id in Crontabs.JobsOf(name).Union(node.Own.Keys).ToList())
         {
             var line = node.Own.GetValueOrDefault(id)?.Job;
-            if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false }) Elect(id);
+            if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false }) ElectOnceLine(id);
             // An edit moves the cursor, so it waits for the older results.
             if (!report.IsComplete || !IsMirrorOn(name, id)) continue;
             Apply(id, decision => Mirrors.EndUnknown(
                 decision, open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, now)), report.Clock));
-            if (line is null) Remove(id);
-            else Define(line, now);
+            if (line is null) DeleteJob(id);
+            else SaveLineJob(line, now);
             Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
         }
     }
 
     // A node cannot distinguish a job's own pause from a drain or a pause rule. Exclude those two: they apply to a new job anyway, and must end with their cause.
-    private Pause? OwnPause(WatchingNode node, DeclaredLine line) => line.Pause switch
+    private Pause? GetOwnPause(WatchingNode node, DeclaredLine line) => line.Pause switch
     {
         { Reason: CrontabAnswers.DrainReason } when partition.Nodes.IsDrained(node.Node.Incarnation) => null,
-        { } pause when context.PauseRules.For(line.Job) is { } rule && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
+        { } pause when context.PauseRules.FindFor(line.Job) is { } rule && (rule.Reason, rule.By, rule.Until) == (pause.Reason, pause.By, pause.Until) => null,
         var own => own,
     };
 
     // Gaps can be found only in a complete report, which includes unfinished runs, and only for unchanged lines, whose schedule produced those runs.
-    private List<SkipRecord> GapsIn(WatchingNode node, CrontabReport report)
+    private List<SkipRecord> FindGaps(WatchingNode node, CrontabReport report)
     {
         var skips = report.Results.Skips.ToLookup(skip => skip.Job);
         return !report.IsComplete ? [] :
@@ -104,7 +104,7 @@ internal sealed partial class PartitionRound
                where IsMirrorOn(node.Node.Name, runs.Key)
                let job = partition.Jobs.Find(runs.Key)!
                where job.Definition.Equals(node.Own.GetValueOrDefault(runs.Key)?.Job)
-               from gap in Mirrors.Gaps(job, skips[runs.Key], runs)
+               from gap in Mirrors.FindGaps(job, skips[runs.Key], runs)
                select gap,
         ];
     }
@@ -119,19 +119,19 @@ internal sealed partial class PartitionRound
         return new JobReply.Accepted(JobChange.Updated, job.Revision, []);
     }
 
-    private void Record(LocalRun run, DateTimeOffset nodeClock)
+    private void RecordLocalRun(LocalRun run, DateTimeOffset nodeClock)
     {
         Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
         if (run.Execution.Attempts is [.., var last] && (run.StartedAt ?? last.Result?.StartedAt) is { } start)
-            partition.Sampler.Note(Incarnation.Local, new Report.Started(last.Id, start), now);
-        if (run.StartedAt is not { } at || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsOver: false } attempt]) return;
-        if (!partition.HasStarted(attempt.Id)) NoteStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
+            partition.Sampler.RecordReport(Incarnation.Local, new Report.Started(last.Id, start), now);
+        if (run.StartedAt is not { } at || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsFinished: false } attempt]) return;
+        if (!partition.HasStarted(attempt.Id)) HandleStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
     }
 
     // The node no longer watches crontabs, for example because cron was reinstalled, so remove its lines.
     private void DropCrontabsOf(NodeInfo node)
     {
-        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.IsAnsweredFor(node.Incarnation)) return;
+        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.HasSuccessor(node.Incarnation)) return;
         var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
         Crontabs.Declare(empty);
         Reconcile(empty, new CrontabReport(0, node.Incarnation, 0, 0, now, LocalResults.None) { IsComplete = true });
@@ -142,12 +142,12 @@ internal sealed partial class PartitionRound
     {
         if (Crontabs.Find(gone) is not { } node) return;
         Crontabs.Forget(node);
-        foreach (var job in Crontabs.JobsOf(node.Node.Name)) partition.Feed.Note(job);
+        foreach (var job in Crontabs.JobsOf(node.Node.Name)) partition.Feed.MarkChanged(job);
     }
 
-    private void Elect(JobId id)
+    private void ElectOnceLine(JobId id)
     {
-        var (job, holders) = (partition.Jobs.Find(id), Crontabs.HoldersOf(id));
+        var (job, holders) = (partition.Jobs.Find(id), Crontabs.GetVariantsByNode(id));
         Crontabs.Contested.Remove(id);
         if (job is { Definition.Crontab: null }) return;
         var current = job is { Deleted: false } ? job.Definition : null;
@@ -155,12 +155,12 @@ internal sealed partial class PartitionRound
         if (OnceLines.Elect(current, holders, Crontabs.HasDeclared, node => Targeting.Find(context.Nodes, node) is not null, AwaitsDeclarations)
             is not { } elected)
         {
-            Remove(id);
+            DeleteJob(id);
             return;
         }
 
-        if (current is null) Create(elected);
-        else Define(elected, now);
+        if (current is null) CreateOnceJob(elected);
+        else SaveLineJob(elected, now);
         // Each node must report whether its variant is the active one.
         if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
             foreach (var node in holders.Keys) AskToSync(Crontabs.Find(node));
@@ -168,15 +168,15 @@ internal sealed partial class PartitionRound
     }
 
     // A node whose clock is slightly ahead may have run the next due time already, under the line's earlier name.
-    private void Create(JobDefinition onceLine)
+    private void CreateOnceJob(JobDefinition onceLine)
     {
         var declared = Crontabs.NodesWith(onceLine.Name).Select(node => (Node: node, Line: node.Own[onceLine.Name])).ToList();
         var since = declared.Select(one => one.Line.Since).Where(at => at < now + MisfirePolicy.Threshold).Append(now).Max();
-        Define(onceLine, since, declared.Select(one => OwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null));
+        SaveLineJob(onceLine, since, declared.Select(one => GetOwnPause(one.Node, one.Line)).FirstOrDefault(pause => pause is not null));
     }
 
     /// <summary>Creates or updates the job of a line. A line that reappears gets its pause back.</summary>
-    public void Define(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
+    public void SaveLineJob(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
         if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line))) return;
@@ -185,7 +185,7 @@ internal sealed partial class PartitionRound
         Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
     }
 
-    public void Remove(JobId id) => Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
+    public void DeleteJob(JobId id) => Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
 
     private bool IsMirrorOn(string node, JobId id) => partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
 
@@ -193,9 +193,9 @@ internal sealed partial class PartitionRound
     public void ReviewCrontabs()
     {
         if (Crontabs.Contested.Count > 0)
-            foreach (var id in Crontabs.Contested.ToList()) Elect(id);
-        if (!now.Reaches(Crontabs.NextSweep, SweepEvery)) return;
-        Crontabs.NextSweep = now + SweepEvery;
+            foreach (var id in Crontabs.Contested.ToList()) ElectOnceLine(id);
+        if (!now.HasReached(Crontabs.NextSweep, SweepInterval)) return;
+        Crontabs.NextSweep = now + SweepInterval;
         var before = Crontabs.AbsentSince;
         Crontabs.AbsentSince = Crontabs.AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(Crontabs.HasDeclared))
             .ToDictionary(id => id, id => before.GetValueOrDefault(id, now));
@@ -206,9 +206,9 @@ internal sealed partial class PartitionRound
     private void RemoveIfAbandoned(JobState job, DateTimeOffset absentSince)
     {
         var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;
-        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodesKeptFor) return;
+        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodeRetention) return;
         if (job.Definition.IsLocal) Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
-        Remove(job.Name);
+        DeleteJob(job.Name);
     }
 
     private void AskAffectedToSync(JobState? job, JobEvent e)
@@ -237,6 +237,6 @@ internal sealed partial class PartitionRound
 
     private void AskToSync(WatchingNode? node)
     {
-        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation)) partition.Nodes.Order(node.Node.Incarnation, new Order.SyncCrontabs());
+        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation)) partition.Nodes.QueueOrder(node.Node.Incarnation, new Order.SyncCrontabs());
     }
 }

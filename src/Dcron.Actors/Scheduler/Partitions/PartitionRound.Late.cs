@@ -13,9 +13,9 @@ internal sealed partial class PartitionRound
     private const int MaxUnknownAttempts = 1000;
 
     /// <summary>Whether the process owns the attempt or is the successor of its owner.</summary>
-    private bool MaySpeakOf(Incarnation on, OpenAttempt attempt, AttemptResult? result)
+    private bool MayReportOn(Incarnation on, OpenAttempt attempt, AttemptResult? result)
     {
-        if (attempt.On == on || partition.Nodes.AnswersFor(on, attempt.On)) return true;
+        if (attempt.On == on || partition.Nodes.IsSuccessorOf(on, attempt.On)) return true;
         if (partition.UnknownAttempts.Count >= MaxUnknownAttempts) partition.UnknownAttempts.Clear();
         if (result is not null && partition.UnknownAttempts.Add((on, attempt.Id)))
         {
@@ -27,13 +27,13 @@ internal sealed partial class PartitionRound
         return false;
     }
 
-    private void NoteLate(Incarnation on, Report.Finished report)
+    private void LogLateResult(Incarnation on, Report.Finished report)
     {
         var (id, result) = (report.Attempt, report.Result);
-        if (KnownEnd(id) is { } known && known.Outcome != result.Outcome)
+        if (FindKnownResult(id) is { } known && known.Outcome != result.Outcome)
         {
             // The executor writes the history itself.
-            var correctsHistory = Evidence.Of(result) >= Evidence.Of(known);
+            var correctsHistory = Evidence.Score(result) >= Evidence.Score(known);
             partition.Log.Warning(
                 correctsHistory
                     ? "Late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}). "
@@ -48,16 +48,16 @@ internal sealed partial class PartitionRound
             "Ignoring a duplicate or unexpected result for attempt {0}: node {1} (incarnation {2}) reported {3}.", id, id.Node, on, result.Outcome);
     }
 
-    private AttemptResult? KnownEnd(AttemptId id)
+    private AttemptResult? FindKnownResult(AttemptId id)
     {
         if (partition.PresumedResults.Take(id) is { } given) return given;
         if (partition.Jobs.Find(id.Execution.Job) is not { } job) return null;
-        if (FindOpen(id) is { Result: { } result }) return result;
+        if (FindOpenAttempt(id) is { Result: { } result }) return result;
         // After a failover, only the job's recent outcomes remain.
         return job.Last.FirstOrDefault(l => l.Execution == id.Execution) is { Outcome: Outcome.Lost } last ? new AttemptResult(last.Outcome, null, last.Reason, null, last.At) : null;
     }
 
-    private OpenAttempt? FindOpen(AttemptId id)
+    private OpenAttempt? FindOpenAttempt(AttemptId id)
     {
         if (partition.Jobs.Find(id.Execution.Job)?.Find(id.Execution) is not { } open) return null;
         foreach (var attempt in open.Attempts)

@@ -14,27 +14,27 @@ internal sealed partial class PartitionRound
         if (entry is { Phase: LedgerPhase.Running, StartedAt: { } at })
         {
             partition.Started[attempt.Id] = at;
-            partition.Feed.Note(job.Name);
+            partition.Feed.MarkChanged(job.Name);
         }
 
-        if (entry is not null) Effects.KillAgain(partition, open, attempt);
+        if (entry is not null) Effects.SendKillIfKilled(partition, open, attempt);
         switch (attempt.Phase, entry?.Phase)
         {
             case (AttemptPhase.Armed, null):
-                Change(attempt.Id, d =>
+                ApplyToAttempt(attempt.Id, d =>
                 {
-                    if (Results.ArmAgain(d, attempt)) Effects.ArmAgain(partition, job, open, attempt);
+                    if (Results.TryPrepareRearm(d, attempt)) Effects.ArmAgain(partition, job, open, attempt);
                 });
                 break;
             case (AttemptPhase.Revoking, null):
-                Change(attempt.Id, d => Results.Disarmed(d, attempt.Id));
+                ApplyToAttempt(attempt.Id, d => Results.HandleDisarmed(d, attempt.Id));
                 break;
             case (AttemptPhase.Revoking, LedgerPhase.Armed):
-                Effects.DisarmAgain(partition, attempt);
+                Effects.SendDisarm(partition, attempt);
                 Revoked = true;
                 break;
             case (AttemptPhase.Revoking, _):
-                Change(attempt.Id, d => Results.RevocationRefused(d, attempt.Id));
+                ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 break;
         }
     }
@@ -45,8 +45,8 @@ internal sealed partial class PartitionRound
         foreach (var entry in ready.Entries.Where(e => e.Phase == LedgerPhase.Armed))
         {
             var open = partition.Jobs.Find(entry.Id.Execution.Job)?.Find(entry.Id.Execution);
-            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == ready.Node.Incarnation && !a.IsOver))
-                partition.Nodes.Order(ready.Node.Incarnation, new Order.Disarm(entry.Id, 0));
+            if (open is null || !open.Attempts.Any(a => a.Id == entry.Id && a.On == ready.Node.Incarnation && !a.IsFinished))
+                partition.Nodes.QueueOrder(ready.Node.Incarnation, new Order.Disarm(entry.Id, 0));
         }
     }
 }

@@ -7,122 +7,122 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed partial class PartitionRound
 {
     /// <summary>While more executors than this have yet to report, jobs waiting for a node are retried every second instead of in every round.</summary>
-    private const int FewNodes = 50;
+    private const int MaxAwaitedForEagerPlanning = 50;
 
     private bool hasNewNodes;
 
     private JobsByNode ByNode => field ??= new JobsByNode(partition.Jobs, partition.Nodes);
 
-    private void Take(NodesAwaited awaited)
+    private void HandleNodesAwaited(NodesAwaited awaited)
     {
         partition.Nodes.Await(awaited.Processes);
-        (context, hasNewNodes) = (partition.Context(now), true);
+        (context, hasNewNodes) = (partition.CreateContext(now), true);
     }
 
-    private void Take(NodeUnavailable unavailable)
+    private void HandleNodeUnavailable(NodeUnavailable unavailable)
     {
         MakeUnavailable(unavailable.On, unavailable.Removed ? NodeStanding.Gone : NodeStanding.Unreachable);
     }
 
-    private void Take(NodeLeaving leaving)
+    private void HandleNodeLeaving(NodeLeaving leaving)
     {
         // Only an undrained node counts as stopping: the absence of a drained one is expected.
-        if (partition.Nodes.Working(leaving.On) is { } node) partition.Stopped.Stops(node, now);
+        if (partition.Nodes.FindUndrained(leaving.On) is { } node) partition.Stopped.MarkStopping(node, now);
         MakeUnavailable(leaving.On, NodeStanding.Draining);
-        ForJobsOn(leaving.On, d => Results.NodeLeaving(d, leaving.On));
+        ApplyToJobsOn(leaving.On, d => Results.HandleNodeLeaving(d, leaving.On));
     }
 
-    private void Take(Drains drains)
+    private void HandleDrains(Drains drains)
     {
-        var changed = partition.Nodes.Take(drains);
-        context = partition.Context(now);
+        var changed = partition.Nodes.ApplyDrains(drains);
+        context = partition.CreateContext(now);
         foreach (var on in changed)
         {
-            NoteStanding(on);
-            TakeBackIfDrained(on);
+            RecordStanding(on);
+            RevokeIfDrained(on);
             AskToSync(Crontabs.Find(on));
         }
 
         // An undrained node may be able to run the waiting jobs.
-        if (changed.Count > 0) TakeDue([.. partition.Waiting]);
+        if (changed.Count > 0) PlanDueJobs([.. partition.Waiting]);
     }
 
-    private void TakeBackIfDrained(Incarnation on)
+    private void RevokeIfDrained(Incarnation on)
     {
-        if (partition.Nodes.IsDrained(on)) ForJobsOn(on, d => Results.NodeLeaving(d, on));
+        if (partition.Nodes.IsDrained(on)) ApplyToJobsOn(on, d => Results.HandleNodeLeaving(d, on));
     }
 
-    private void Take(NodeGone gone)
+    private void HandleNodeGone(NodeGone gone)
     {
         ForgetCrontabsOf(gone.On);
         // If the node has returned, its new process reports on these attempts.
-        if (!partition.Nodes.IsAnsweredFor(gone.On)) Settle(gone);
+        if (!partition.Nodes.HasSuccessor(gone.On)) SettleGoneNode(gone);
         foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
         {
             // Its commands were supervised until now, so their grace starts again.
-            partition.UncertainNodes.Settled(earlier);
-            Take(gone with { On = earlier });
+            partition.UncertainNodes.CancelWait(earlier);
+            HandleNodeGone(gone with { On = earlier });
         }
     }
 
-    private void Settle(NodeGone gone)
+    private void SettleGoneNode(NodeGone gone)
     {
-        partition.Stopped.Gone(gone.On, now);
+        partition.Stopped.MarkGone(gone.On, now);
         MakeUnavailable(gone.On, NodeStanding.Gone);
-        var hasWork = HasOpenOn(gone.On);
-        var predecessors = partition.Nodes.Gone(gone.On);
-        context = partition.Context(now);
-        if (hasWork) ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, DoubtAbout(gone.On)));
-        if (hasWork && HasOpenOn(gone.On)) StartWaiting(gone);
+        var hasWork = HasOpenAttemptsOn(gone.On);
+        var predecessors = partition.Nodes.RemoveProcess(gone.On);
+        context = partition.CreateContext(now);
+        if (hasWork) ApplyToJobsOn(gone.On, d => Results.HandleNodeGone(d, gone.On, gone.StoppedBy, GetDoubtMode(gone.On)));
+        if (hasWork && HasOpenAttemptsOn(gone.On)) StartWaiting(gone);
         else partition.ReturnGraces.Forget(gone.On);
-        foreach (var predecessor in predecessors) Take(new NodeGone(predecessor, gone.StoppedBy));
+        foreach (var predecessor in predecessors) HandleNodeGone(new NodeGone(predecessor, gone.StoppedBy));
     }
 
     /// <summary>Runs after the round's messages. Plans waiting jobs on new nodes, and marks attempts as lost if their node did not return in time.</summary>
-    public void TakeDoubts()
+    public void ProcessNodeWaits()
     {
-        if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.Awaited > FewNodes)) TakeDue([.. partition.Waiting]);
+        if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.AwaitedCount > MaxAwaitedForEagerPlanning)) PlanDueJobs([.. partition.Waiting]);
         foreach (var gone in partition.UncertainNodes.TakeDue(now)) StopWaiting(gone);
     }
 
-    private void Take(NodesKnown known)
+    private void HandleNodesKnown(NodesKnown known)
     {
         var gone = partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts)
             .Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking && !known.Members.Contains(a.On)).Select(a => a.On).ToHashSet();
         gone.Remove(Incarnation.Local);
         // A successor that has not reported to this scheduler yet may still supervise their commands, so they are settled when it is gone.
         gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
-        foreach (var incarnation in gone) Take(known.List?.IsFree(incarnation) != false ? new NodeGone(incarnation) : NodeGone.WithoutWord(incarnation));
+        foreach (var incarnation in gone) HandleNodeGone(known.List?.CanReassignWork(incarnation) != false ? new NodeGone(incarnation) : NodeGone.Unfenced(incarnation));
     }
 
     private void MakeUnavailable(Incarnation on, NodeStanding why)
     {
-        partition.Nodes.Unavailable(on, why);
-        NoteStanding(on);
-        context = partition.Context(now);
+        partition.Nodes.MarkUnavailable(on, why);
+        RecordStanding(on);
+        context = partition.CreateContext(now);
     }
 
-    private void NoteStanding(Incarnation on)
+    private void RecordStanding(Incarnation on)
     {
-        if (partition.Nodes.StandingOf(on, now) is { } standing) partition.Roster.Note(standing);
+        if (partition.Nodes.StandingOf(on, now) is { } standing) partition.Roster.Record(standing);
     }
 
-    private void ForJobsOn(Incarnation on, Action<Decision> rule)
+    private void ApplyToJobsOn(Incarnation on, Action<Decision> rule)
     {
-        foreach (var job in ByNode.On(on))
+        foreach (var job in ByNode.GetJobsOn(on))
         {
             // The job's displayed waiting reason may have changed.
-            partition.Feed.Note(job.Name);
-            Decide(job.Name, before => Ruled(before, rule));
+            partition.Feed.MarkChanged(job.Name);
+            Decide(job.Name, before => ApplyRuleAndPlan(before, rule));
         }
     }
 
-    private bool HasOpenOn(Incarnation on) => ByNode.On(on).Count > 0;
+    private bool HasOpenAttemptsOn(Incarnation on) => ByNode.GetJobsOn(on).Count > 0;
 
     // Makes this decision's placements visible to the round's next decision.
-    private void SeeLoads()
+    private void RefreshLoads()
     {
         partition.Nodes.Recount();
-        context = partition.Context(now);
+        context = partition.CreateContext(now);
     }
 }

@@ -10,27 +10,27 @@ internal sealed partial class PartitionRound
     public PauseRules? NewRules { get; private set; }
 
     /// <summary>Applies the pause rules to every job, and replies once the affected armed attempts are revoked.</summary>
-    private void Take(FollowPauses follow)
+    private void HandleApplyPauses(ApplyPauses request)
     {
-        if (follow.Rules.Version > partition.PauseRules.Version)
+        if (request.Rules.Version > partition.PauseRules.Version)
         {
-            NewRules = partition.PauseRules = follow.Rules;
-            context = partition.Context(now);
+            NewRules = partition.PauseRules = request.Rules;
+            context = partition.CreateContext(now);
         }
 
         // Only affected jobs: this runs in every term, and deciding on all of 100,000 jobs would take a quarter of a restart.
-        foreach (var job in partition.Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.For(j.Definition) is not null).ToList())
-            Decide(job.Name, before => Followed(before!));
-        replies.Add(_ => partition.Held.Hold(
-            [.. partition.Jobs.All.Where(j => partition.Unconfirmed(j).Any()).Select(j => j.Name)],
+        foreach (var job in partition.Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.FindFor(j.Definition) is not null).ToList())
+            Decide(job.Name, before => DecidePauses(before!));
+        replies.Add(_ => partition.HeldReplies.Hold(
+            [.. partition.Jobs.All.Where(j => partition.GetUnconfirmedNodes(j).Any()).Select(j => j.Name)],
             now + partition.Settings.RevocationTimeout,
-            (unreached, self) => follow.Asker.Tell(new PausesFollowed(partition.Index, follow.Rules.Version, unreached), self)));
+            (unreached, self) => request.Asker.Tell(new PausesApplied(partition.Index, request.Rules.Version, unreached), self)));
     }
 
-    private Decision Followed(JobState job)
+    private Decision DecidePauses(JobState job)
     {
         var decision = new Decision(job, context);
-        Pauses.Follow(decision);
+        Pauses.ApplyPauseRules(decision);
         return decision;
     }
 }

@@ -13,12 +13,12 @@ using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and the messages to send. Nothing is sent before <see cref="Conclude"/>, which the actor calls once the events are durable.</summary>
+/// <summary>One round of a partition. It handles all queued messages with the pure rules, and collects the events to persist and the messages to send. Nothing is sent before <see cref="Complete"/>, which the actor calls once the events are durable.</summary>
 internal sealed partial class PartitionRound(Partition partition, DateTimeOffset now)
 {
     private static readonly TimeSpan SettledAfter = TimeSpan.FromSeconds(5);
 
-    private PlanningContext context = partition.Context(now);
+    private PlanningContext context = partition.CreateContext(now);
     private readonly List<JobEvent> events = [];
     private readonly List<Update> updates = [];
     private readonly List<Action<IActorRef>> replies = [];
@@ -31,19 +31,19 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     /// <summary>Whether this round sent a revocation that needs confirmation.</summary>
     public bool Revoked { get; private set; }
 
-    private void Take(Asked asked)
+    private void HandleCommand(RoutedCommand asked)
     {
         var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
-        var reply = LabelLimits.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
-            ?? WatchedJobs.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job), Crontabs.HasDeclared)
+        var reply = LabelLimits.CheckScope(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
+            ?? WatchedJobs.RefuseIfRestricted(asked.Command, partition.Jobs.Find(asked.Command.Job), Crontabs.HasDeclared)
             ?? AskToResetClock(asked.Command)
-            ?? RefuseClosing(asked.Command)
+            ?? RefuseIfCalendarIsBeingDeleted(asked.Command)
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");
         if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
         // Wait even if the command changed nothing: it may be a retry of one whose revocations are still unconfirmed.
-        if (answer is JobReply.Accepted accepted && partition.Unconfirmed(partition.Jobs.Find(asked.Command.Job)).Any())
-            replies.Add(_ => partition.Held.Hold(
+        if (answer is JobReply.Accepted accepted && partition.GetUnconfirmedNodes(partition.Jobs.Find(asked.Command.Job)).Any())
+            replies.Add(_ => partition.HeldReplies.Hold(
                 [asked.Command.Job],
                 now + partition.Settings.RevocationTimeout,
                 (unreached, self) => asked.Asker.Tell(accepted with { Unreached = unreached }, self)));
@@ -51,12 +51,12 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             replies.Add(self => asked.Asker.Tell(answer, self));
     }
 
-    public void TakeDue(IReadOnlyCollection<JobId> due)
+    public void PlanDueJobs(IReadOnlyCollection<JobId> due)
     {
         events.EnsureCapacity(events.Count + due.Count);
         foreach (var job in due)
         {
-            if (PlanSteadily(job)) continue;
+            if (TryPlanFast(job)) continue;
             Decide(job, before =>
             {
                 var decision = new Decision(before, context);
@@ -66,7 +66,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         }
     }
 
-    private void Take(ClusterStarted _)
+    private void HandleClusterStarted(ClusterStarted _)
     {
         foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList()) RunAtStart(job.Name);
     }
@@ -74,47 +74,47 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     /// <summary>Runs an <c>@reboot</c> job.</summary>
     public void RunAtStart(JobId id)
     {
-        if (partition.Jobs.Find(id) is { } job) Decide(id, _ => JobDecisions.ClusterStarted(job, context, LongestWait(job) + SettledAfter));
+        if (partition.Jobs.Find(id) is { } job) Decide(id, _ => JobDecisions.ClusterStarted(job, context, GetLongestGracePeriod(job) + SettledAfter));
     }
 
-    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => Ruled(before, rule));
+    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => ApplyRuleAndPlan(before, rule));
 
-    private void Take(NodeReports reports)
+    private void HandleReports(NodeReports reports)
     {
         events.EnsureCapacity(events.Count + (2 * reports.Reports.Length));
         updates.EnsureCapacity(updates.Count + reports.Reports.Length);
         foreach (var report in reports.Reports)
         {
-            partition.Sampler.Note(reports.On, report, now);
-            if (TakeSteadily(reports.On, report)) continue;
+            partition.Sampler.RecordReport(reports.On, report, now);
+            if (TryHandleReportFast(reports.On, report)) continue;
             switch (report)
             {
-                case Report.Started x: NoteStarted(reports.On, x); break;
-                case Report.Finished x: NoteFinished(reports.On, x); break;
-                case Report.Disarmed x: NoteDisarmed(x); break;
-                case Report.DisarmRefused x: Change(x.Attempt, d => Results.RevocationRefused(d, x.Attempt)); break;
+                case Report.Started x: HandleStarted(reports.On, x); break;
+                case Report.Finished x: HandleFinished(reports.On, x); break;
+                case Report.Disarmed x: HandleDisarmed(x); break;
+                case Report.DisarmRefused x: ApplyToAttempt(x.Attempt, d => Results.HandleRevocationRefused(d, x.Attempt)); break;
                 default: throw new InvalidOperationException($"Unknown report {report.GetType().Name}.");
             }
         }
     }
 
     /// <summary>Reconciles an executor's ledger with the partition's plans.</summary>
-    private void Take(NodeReady ready)
+    private void HandleNodeReady(NodeReady ready)
     {
-        var there = ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(ByNode.On).DistinctBy(job => job.Name).ToList();
-        partition.Nodes.Ready(ready.Node, ready.Link, ready.Session, ready.Predecessors);
-        partition.Stopped.Ready(ready.Node);
-        NoteStanding(ready.Node.Incarnation);
-        NoteReturnGrace(ready, there);
-        context = partition.Context(now);
+        var jobsOnNode = ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(ByNode.GetJobsOn).DistinctBy(job => job.Name).ToList();
+        partition.Nodes.MarkReady(ready.Node, ready.Link, ready.Session, ready.Predecessors);
+        partition.Stopped.MarkReady(ready.Node);
+        RecordStanding(ready.Node.Incarnation);
+        UpdateReturnGraces(ready, jobsOnNode);
+        context = partition.CreateContext(now);
         var held = ready.Entries.ToDictionary(e => e.Id);
         DisarmForgotten(ready);
         CutOffUnwanted(ready);
-        foreach (var job in there)
+        foreach (var job in jobsOnNode)
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
             {
-                if (attempt.IsOver) continue;
+                if (attempt.IsFinished) continue;
                 if (attempt.On == ready.Node.Incarnation)
                 {
                     held.Remove(attempt.Id, out var entry);
@@ -123,21 +123,21 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
                 else if (ready.Predecessors.Contains(attempt.On) && held.GetValueOrDefault(attempt.Id) is { Phase: LedgerPhase.Running, StartedAt: { } at })
                 {
                     partition.Started[attempt.Id] = at;
-                    partition.Feed.Note(job.Name);
-                    Effects.KillAgain(partition, job.Find(attempt.Id.Execution)!, attempt);
+                    partition.Feed.MarkChanged(job.Name);
+                    Effects.SendKillIfKilled(partition, job.Find(attempt.Id.Execution)!, attempt);
                     // The predecessor cannot answer the revocation, and the job is not planned until it is answered.
-                    if (attempt.Phase == AttemptPhase.Revoking) Change(attempt.Id, d => Results.RevocationRefused(d, attempt.Id));
+                    if (attempt.Phase == AttemptPhase.Revoking) ApplyToAttempt(attempt.Id, d => Results.HandleRevocationRefused(d, attempt.Id));
                 }
             }
         }
 
-        TakeBackIfDrained(ready.Node.Incarnation);
-        RevokeMismatched(ready.Node, there);
+        RevokeIfDrained(ready.Node.Incarnation);
+        RevokeMismatched(ready.Node, jobsOnNode);
         var knownThere = ready.Entries.Select(e => e.Id).ToHashSet();
         foreach (var predecessor in ready.Predecessors)
         {
-            partition.UncertainNodes.Settled(predecessor);
-            ForJobsOn(predecessor, d => Results.NodeIsBack(d, predecessor, knownThere.Contains));
+            partition.UncertainNodes.CancelWait(predecessor);
+            ApplyToJobsOn(predecessor, d => Results.HandleNodeReturned(d, predecessor, knownThere.Contains));
         }
 
         if (!ready.WatchesCrontabs) DropCrontabsOf(ready.Node);
@@ -148,65 +148,65 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     public bool RepeatRevocations()
     {
         var revoking = partition.Jobs.Unsteady.SelectMany(j => j.Open).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).ToList();
-        foreach (var attempt in revoking) Effects.DisarmAgain(partition, attempt);
+        foreach (var attempt in revoking) Effects.SendDisarm(partition, attempt);
         return revoking.Count > 0;
     }
 
     /// <summary>Sends the round's orders and replies, and returns its updates. Call it once the events are durable.</summary>
-    public List<Update> Conclude(IActorRef self)
+    public List<Update> Complete(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
         foreach (var reply in replies) reply(self);
-        partition.Held.Release(partition, now, self);
+        partition.HeldReplies.Release(partition, now, self);
         return updates;
     }
 
-    private void NoteDisarmed(Report.Disarmed report)
+    private void HandleDisarmed(Report.Disarmed report)
     {
         // Ignore a late answer to an earlier revocation: the attempt may have been armed and revoked again since.
         if (partition.Revocations.TryGetValue(report.Attempt, out var latest) && latest == report.Revocation)
-            Change(report.Attempt, d => Results.Disarmed(d, report.Attempt));
+            ApplyToAttempt(report.Attempt, d => Results.HandleDisarmed(d, report.Attempt));
     }
 
-    private void NoteStarted(Incarnation on, Report.Started report)
+    private void HandleStarted(Incarnation on, Report.Started report)
     {
         if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null) return;
-        if (FindOpen(report.Attempt) is { } attempt && !MaySpeakOf(on, attempt, null)) return;
-        partition.Feed.Note(report.Attempt.Execution.Job);
-        NoteRuns(report);
+        if (FindOpenAttempt(report.Attempt) is { } attempt && !MayReportOn(on, attempt, null)) return;
+        partition.Feed.MarkChanged(report.Attempt.Execution.Job);
+        RecordStart(report);
     }
 
-    private void NoteRuns(Report.Started report)
+    private void RecordStart(Report.Started report)
     {
         partition.Started[report.Attempt] = report.At;
         updates.Add(new Update.AttemptStarted(report.At, report.Attempt));
     }
 
-    private void NoteFinished(Incarnation on, Report.Finished report)
+    private void HandleFinished(Incarnation on, Report.Finished report)
     {
         // A lagging scheduler receives many duplicates, so skip the rules for known results.
-        if (FindOpen(report.Attempt) is { IsOver: false } open)
+        if (FindOpenAttempt(report.Attempt) is { IsFinished: false } open)
         {
             // Do not acknowledge: the process must report again in case it turns out to own the attempt.
-            if (!MaySpeakOf(on, open, report.Result)) return;
-            Change(report.Attempt, d => Results.Finish(d, report.Attempt, report.Result), byExecutor: true);
+            if (!MayReportOn(on, open, report.Result)) return;
+            ApplyToAttempt(report.Attempt, d => Results.Finish(d, report.Attempt, report.Result), byExecutor: true);
         }
         else
         {
-            NoteLate(on, report);
+            LogLateResult(on, report);
         }
 
         // Acknowledge duplicates too, or the executor resends them.
-        partition.Nodes.Order(on, new Order.Acknowledge(report.Attempt));
+        partition.Nodes.QueueOrder(on, new Order.Acknowledge(report.Attempt));
     }
 
-    private void Change(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
+    private void ApplyToAttempt(AttemptId attempt, Action<Decision> rule, bool byExecutor = false)
     {
         if (partition.Jobs.Find(attempt.Execution.Job) is null) return;
-        Decide(attempt.Execution.Job, before => Ruled(before, rule), byExecutor ? attempt : null);
+        Decide(attempt.Execution.Job, before => ApplyRuleAndPlan(before, rule), byExecutor ? attempt : null);
     }
 
-    private Decision Ruled(JobState? before, Action<Decision> rule)
+    private Decision ApplyRuleAndPlan(JobState? before, Action<Decision> rule)
     {
         var decision = new Decision(before, context);
         rule(decision);
@@ -237,17 +237,17 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         partition.Queue.Set(id, null);
         partition.Quarantine.Add(id, cause);
-        partition.Feed.Note(id);
-        NoteSlots(id, partition.Jobs.Find(id));
+        partition.Feed.MarkChanged(id);
+        TrackSlotChanges(id, partition.Jobs.Find(id));
     }
 
-    private void Warn(JobEvent e)
+    private void LogAutomaticPause(JobEvent e)
     {
         if (e is JobEvent.Paused { By: Pause.ByRunawayGuard or Pause.ByFailureGuard } x)
             partition.Log.Warning("Job {0} was paused by the {1}: {2}", x.Job, x.By, x.Reason);
     }
 
-    private void Forget(JobEvent e)
+    private void ClearAttemptTracking(JobEvent e)
     {
         switch (e)
         {
@@ -262,29 +262,29 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         for (var i = 0; i < decision.Steps.Count; i++)
         {
             var (before, e) = decision.Steps[i];
-            var startedAt = StartOfAwaited(e);
-            Forget(e);
+            var startedAt = GetStartOfExpiredAttempt(e);
+            ClearAttemptTracking(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported) partition.PresumedResults.Add(given.Attempt, given.Result);
-            if (before is not null) Effects.Record(partition, e, before, startedAt);
-            if (before is not null) partition.Closed.Note(before, e);
-            partition.Deleted.Note(before, e);
+            if (before is not null) Effects.QueueHistoryRecords(partition, e, before, startedAt);
+            if (before is not null) partition.Closed.Apply(before, e);
+            partition.Deleted.Apply(before, e);
             // If the decision removed the job, it has no attempts left to send orders for.
-            if (decision.State is not null) Effects.Order(partition, e, decision.State);
-            if (Effects.Publish(e) is { } update) updates.Add(update);
+            if (decision.State is not null) Effects.QueueOrders(partition, e, decision.State);
+            if (Effects.ToUpdate(e) is { } update) updates.Add(update);
             Revoked |= e is JobEvent.AttemptsRevoked;
             AskAffectedToSync(before, e);
-            Warn(e);
-            Spans?.Note(before, e);
+            LogAutomaticPause(e);
+            Spans?.Add(before, e);
             events.Add(e);
         }
 
-        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning) SeeLoads();
-        NoteParents(id, partition.Jobs.Find(id), decision.State);
-        Crontabs.Note(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
+        if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning) RefreshLoads();
+        ReportParentChanges(id, partition.Jobs.Find(id), decision.State);
+        Crontabs.UpdateIndexes(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
         partition.Jobs.Set(id, decision.State);
-        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null) partition.Feed.Note(id);
+        if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null) partition.Feed.MarkChanged(id);
         partition.Quarantine.Release(id);
         partition.Requeue(id, decision.State, context);
-        NoteSlots(id, decision.State);
+        TrackSlotChanges(id, decision.State);
     }
 }

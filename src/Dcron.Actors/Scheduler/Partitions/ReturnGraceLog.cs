@@ -11,19 +11,19 @@ internal sealed class ReturnGraceLog
     private readonly Lock gate = new();
     private readonly HashSet<(Incarnation Supervisor, bool HasEnded)> logged = [];
 
-    public void Began(ILoggingAdapter log, AdoptingProcess process, DateTimeOffset until)
+    public void LogWaitStarted(ILoggingAdapter log, AdoptingProcess process, DateTimeOffset until)
     {
         if (IsFirst(process, hasEnded: false))
             log.Info("Waiting until {0} for node {1} to return, because its commands may still be running.", Instants.Text(until), process.Node);
     }
 
-    public void Expired(ILoggingAdapter log, AdoptingProcess process)
+    public void LogWaitExpired(ILoggingAdapter log, AdoptingProcess process)
     {
         if (IsFirst(process, hasEnded: true))
             log.Warning("Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.", process.Node);
     }
 
-    public void Downed(ILoggingAdapter log, AdoptingProcess process)
+    public void LogNodeDowned(ILoggingAdapter log, AdoptingProcess process)
     {
         if (IsFirst(process, hasEnded: true))
             log.Warning("No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.", process.Node);

@@ -19,7 +19,7 @@ internal sealed class ReturnGraces
     public bool MustSave { get; private set; }
 
     /// <summary>The process's return grace. Zero if its attempts are not awaited.</summary>
-    public TimeSpan Of(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
+    public TimeSpan GetGrace(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
 
     public AdoptingProcess? Find(Incarnation process) => known.GetValueOrDefault(process);
 
@@ -28,12 +28,12 @@ internal sealed class ReturnGraces
     /// <summary>The earlier processes whose latest supervisor is the given one.</summary>
     public IEnumerable<Incarnation> InheritedBy(Incarnation supervisor) => inherited.Where(process => known[process].Supervisor == supervisor);
 
-    public IReadOnlyList<AdoptingProcess> OfNodes(IReadOnlyCollection<string> names) => [.. known.Values.Where(record => names.Contains(record.Node))];
+    public IReadOnlyList<AdoptingProcess> FindByNodes(IReadOnlyCollection<string> names) => [.. known.Values.Where(record => names.Contains(record.Node))];
 
     /// <summary>Records that the reporter supervises <paramref name="process"/>, which is its own process or a predecessor. A grace never shrinks, because a shim may still use the value that it was started with.</summary>
-    public void Note(Incarnation process, NodeInfo reporter, TimeSpan grace, bool hasWork)
+    public void Record(Incarnation process, NodeInfo reporter, TimeSpan grace, bool hasWork)
     {
-        var longest = grace > Of(process) ? grace : Of(process);
+        var longest = grace > GetGrace(process) ? grace : GetGrace(process);
         if (longest > TimeSpan.Zero) Change(new AdoptingProcess(process, reporter.Name, longest, reporter.Incarnation), hasWork);
     }
 

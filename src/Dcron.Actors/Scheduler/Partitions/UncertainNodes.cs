@@ -19,12 +19,12 @@ internal sealed class UncertainNodes
     }
 
     /// <summary>Whether the process is still awaited, so that its attempts may or may not have started.</summary>
-    public bool IsAbout(Incarnation on) => open.ContainsKey(on);
+    public bool IsAwaited(Incarnation on) => open.ContainsKey(on);
 
     public void Add(NodeGone gone, DateTimeOffset until) => open.TryAdd(gone.On, (gone, until));
 
     /// <summary>When the wait ends. Null if the process is not awaited.</summary>
-    public DateTimeOffset? Until(Incarnation on) => open.TryGetValue(on, out var wait) ? wait.Until : null;
+    public DateTimeOffset? GetDeadline(Incarnation on) => open.TryGetValue(on, out var wait) ? wait.Until : null;
 
     /// <summary>Ends the wait for the process, if there is one.</summary>
     public void Expire(Incarnation on, DateTimeOffset now)
@@ -33,7 +33,7 @@ internal sealed class UncertainNodes
     }
 
     /// <summary>Cancels the wait, because the node has returned.</summary>
-    public void Settled(Incarnation on) => open.Remove(on);
+    public void CancelWait(Incarnation on) => open.Remove(on);
 
     /// <summary>Removes and returns the processes that did not return in time.</summary>
     public IReadOnlyList<NodeGone> TakeDue(DateTimeOffset now)

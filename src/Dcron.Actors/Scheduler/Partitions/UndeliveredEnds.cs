@@ -5,43 +5,43 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from the job states.</summary>
 internal sealed class UndeliveredEnds
 {
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan AckTimeout = TimeSpan.FromSeconds(2);
 
-    private readonly HashSet<JobId> owing = [];
-    private readonly HashSet<(JobId Parent, JobId Follower)> underWay = [];
+    private readonly HashSet<JobId> pendingParents = [];
+    private readonly HashSet<(JobId Parent, JobId Dependent)> inFlight = [];
 
     /// <summary>When unacknowledged results are resent. Null if all are acknowledged.</summary>
     public DateTimeOffset? RepeatAt { get; private set; }
 
-    public void Note(JobId id, JobState? job)
+    public void Track(JobId id, JobState? job)
     {
-        if (job is { ParentOutbox.Undelivered.IsEmpty: false }) owing.Add(id);
-        else if (owing.Remove(id)) underWay.RemoveWhere(way => way.Parent == id);
+        if (job is { ParentOutbox.Undelivered.IsEmpty: false }) pendingParents.Add(id);
+        else if (pendingParents.Remove(id)) inFlight.RemoveWhere(way => way.Parent == id);
     }
 
-    public void Answered(EndsHeard answer) => underWay.Remove((answer.Parent, answer.Follower));
+    public void Acknowledge(ParentResultsAcknowledged answer) => inFlight.Remove((answer.Parent, answer.Dependent));
 
     /// <summary>Returns the messages to send now. Each has all of a dependent job's unacknowledged results, so that a lost message leaves no gap.</summary>
-    public List<ParentEnds> Due(JobTable jobs, DateTimeOffset now)
+    public List<ParentResults> TakeDue(JobTable jobs, DateTimeOffset now)
     {
-        if (RepeatAt is { } at && now.Reaches(at, AnswerWithin))
+        if (RepeatAt is { } at && now.HasReached(at, AckTimeout))
         {
-            underWay.Clear();
+            inFlight.Clear();
             RepeatAt = null;
         }
 
-        var due = new List<ParentEnds>();
-        foreach (var parent in owing)
+        var due = new List<ParentResults>();
+        foreach (var parent in pendingParents)
         {
             var outbox = jobs.Find(parent)!.ParentOutbox;
-            foreach (var follower in outbox.Undelivered.SelectMany(u => u.Followers).Distinct())
-                if (underWay.Add((parent, follower)))
-                    due.Add(new ParentEnds(follower, parent, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Followers.Contains(follower))));
+            foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
+                if (inFlight.Add((parent, dependent)))
+                    due.Add(new ParentResults(dependent, parent, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))));
         }
 
         // New messages must not postpone the resend, or a lost message would never be repeated under constant traffic.
-        if (due.Count > 0) RepeatAt ??= now + AnswerWithin;
-        else if (underWay.Count == 0) RepeatAt = null;
+        if (due.Count > 0) RepeatAt ??= now + AckTimeout;
+        else if (inFlight.Count == 0) RepeatAt = null;
         return due;
     }
 }

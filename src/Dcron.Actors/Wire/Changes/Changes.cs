@@ -32,13 +32,13 @@ internal static partial class WireMapper
 
     private static int Convert(StepTarget word) => (int)word;
 
-    private static StepTarget ToStepTarget(int number) => Known((StepTarget)number);
+    private static StepTarget ToStepTarget(int number) => RequireDefined((StepTarget)number);
 
     private static int Convert(StepAction word) => (int)word;
 
-    private static StepAction ToStepAction(int number) => Known((StepAction)number);
+    private static StepAction ToStepAction(int number) => RequireDefined((StepAction)number);
 
     private static int Convert(StepState word) => (int)word;
 
-    private static StepState ToStepState(int number) => Known((StepState)number);
+    private static StepState ToStepState(int number) => RequireDefined((StepState)number);
 }

@@ -14,14 +14,14 @@ internal static class RecordBatches
     private const uint RecordTag = (Proto.RecordAttempts.RecordsFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
 
     [ThreadStatic]
-    private static Proto.AttemptRecord? measured;
+    private static Proto.AttemptRecord? sizeScratch;
 
     public static WireType Row(string manifest) => new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
 
     /// <summary>The encoded size of a record with its length prefix. Every attempt is measured, so this allocates nothing for a plain one.</summary>
     public static int SizeOf(AttemptRecord record)
     {
-        var proto = Fill(measured ??= Empty(), record);
+        var proto = Fill(sizeScratch ??= Empty(), record);
         var bytes = CodedOutputStream.ComputeMessageSize(proto);
         (proto.Output, proto.Request) = ("", null);
         return bytes;
@@ -57,7 +57,7 @@ internal static class RecordBatches
             }
         }
 
-        return new RecordAttempts(Process(from), number, records.DrainToImmutable());
+        return new RecordAttempts(ToIncarnation(from), number, records.DrainToImmutable());
     }
 
     private static Proto.AttemptRecord Empty() => new() { Id = new(), Result = new() };
@@ -80,9 +80,9 @@ internal static class RecordBatches
     {
         var (id, result, keep, execution, ended) = (proto.Id, proto.Result, proto.Keep ?? new(), record.Id.Execution, record.Result);
         Clear(proto);
-        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = (execution.Job.Value, Due(execution.Due), execution.Suffix ?? "", record.Id.Node, record.Id.Number);
-        (result.Outcome, result.Reason, result.FinishedAt) = (Word(ended.Outcome), ended.Reason, Millis(ended.FinishedAt));
-        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut) = (Word(record.Trigger), record.Revision, record.Output, record.OutputCut);
+        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = (execution.Job.Value, ToDueSeconds(execution.Due), execution.Suffix ?? "", record.Id.Node, record.Id.Number);
+        (result.Outcome, result.Reason, result.FinishedAt) = (MapEnum(ended.Outcome), ended.Reason, Millis(ended.FinishedAt));
+        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut) = (MapEnum(record.Trigger), record.Revision, record.Output, record.OutputCut);
         (proto.Keep, keep.Keep, proto.Request, result.Usage) = (keep, record.Keep.Keep, record.Request.ToProto(), ended.Usage?.ToProto());
         if (record.Keep.MaxAge is { } age) keep.MaxAge = Millis(age);
         else keep.ClearMaxAge();

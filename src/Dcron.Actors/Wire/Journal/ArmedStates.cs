@@ -25,7 +25,7 @@ internal sealed class ArmedStates
 
     private static Proto.OpenExecution Fill(Proto.OpenExecution proto, OpenExecution open)
     {
-        var (to, attempt, due) = (proto.Attempts[0], open.Attempts[0], Due(open.Due));
+        var (to, attempt, due) = (proto.Attempts[0], open.Attempts[0], ToDueSeconds(open.Due));
         (proto.Id.Due, proto.Revision, to.Id.Due, to.Id.Node) = (due, open.Revision, due, attempt.Id.Node);
         (to.On, to.StartAt, to.PlannedAt) = (attempt.On.Value, Millis(attempt.StartAt), Millis(attempt.PlannedAt!.Value));
         return proto;

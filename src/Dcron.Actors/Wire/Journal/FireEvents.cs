@@ -14,20 +14,20 @@ internal sealed class FireEvents
     public Proto.JobEvent ToProto(JobEvent fact) => fact switch
     {
         JobEvent.ExecutionPlanned { Trigger: Trigger.Schedule, Attempts.Length: 1, Forced: false, Overrides: null, By: "", InPlaceOf: null } e
-            when IsOwn(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
+            when IsPlainExecutionOfJob(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
         JobEvent.AttemptFinished { Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, Usage: null, StartedAt: not null } } e
-            when IsOwn(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
-        JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded, Reason: "", Followers.IsEmpty: true, IsOrphan: false } e
-            when IsOwn(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
+            when IsPlainExecutionOfJob(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
+        JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded, Reason: "", Dependents.IsEmpty: true, IsOrphan: false } e
+            when IsPlainExecutionOfJob(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
         _ => fact.ToProto(),
     };
 
-    private static bool IsOwn(JobEvent e, ExecutionId execution) => execution.Suffix is "" && execution.Job == e.Job;
+    private static bool IsPlainExecutionOfJob(JobEvent e, ExecutionId execution) => execution.Suffix is "" && execution.Job == e.Job;
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionPlanned e)
     {
         var (to, attempt) = (proto.ExecutionPlanned.Attempts[0], e.Attempts[0]);
-        (proto.Job, proto.At, proto.ExecutionPlanned.Execution.Due) = (e.Job.Value, Millis(e.At), Due(e.Execution.Due));
+        (proto.Job, proto.At, proto.ExecutionPlanned.Execution.Due) = (e.Job.Value, Millis(e.At), ToDueSeconds(e.Execution.Due));
         (to.Node, to.On, to.Number, to.StartAt) = (attempt.Node, attempt.On.Value, attempt.Number, Millis(attempt.StartAt));
         return proto;
     }
@@ -36,14 +36,14 @@ internal sealed class FireEvents
     {
         var (id, result) = (proto.AttemptFinished.Attempt, proto.AttemptFinished.Result);
         (proto.Job, proto.At) = (e.Job.Value, Millis(e.At));
-        (id.Due, id.Node, id.Number) = (Due(e.Attempt.Execution.Due), e.Attempt.Node, e.Attempt.Number);
+        (id.Due, id.Node, id.Number) = (ToDueSeconds(e.Attempt.Execution.Due), e.Attempt.Node, e.Attempt.Number);
         (result.StartedAt, result.FinishedAt) = (Millis(e.Result.StartedAt!.Value), Millis(e.Result.FinishedAt));
         return proto;
     }
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionEnded e)
     {
-        (proto.Job, proto.At, proto.ExecutionEnded.Execution.Due) = (e.Job.Value, Millis(e.At), Due(e.Execution.Due));
+        (proto.Job, proto.At, proto.ExecutionEnded.Execution.Due) = (e.Job.Value, Millis(e.At), ToDueSeconds(e.Execution.Due));
         return proto;
     }
 }

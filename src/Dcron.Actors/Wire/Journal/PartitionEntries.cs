@@ -11,16 +11,16 @@ namespace Dcron.Actors.Wire.Journal;
 /// <summary>Serializes a partition's journal entries and snapshots event by event and job by job, to avoid a second copy of thousands of them in memory. Large ones are compressed and prefixed with a zero byte. No Protobuf message starts with zero, so a release without compression rejects them.</summary>
 internal static class PartitionEntries
 {
-    public const int CompressFromEvents = 200;
+    public const int MinEventsToCompress = 200;
 
-    public const int CompressFromOpen = 2000;
+    public const int MinOpenExecutionsToCompress = 2000;
 
-    private const byte Compressed = 0;
+    private const byte CompressedMarker = 0;
 
     // The marker and the total length. The length detects truncation, which zlib reads as a shorter stream.
-    private const int Head = 1 + sizeof(int);
+    private const int HeaderBytes = 1 + sizeof(int);
 
-    private static readonly ZLibCompressionOptions Quickly = new() { CompressionLevel = 2 };
+    private static readonly ZLibCompressionOptions FastCompression = new() { CompressionLevel = 2 };
 
     public static WireType Events(string manifest) => new(
         manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), ReadEvents);
@@ -29,33 +29,33 @@ internal static class PartitionEntries
         manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     /// <summary>Disables compression for a large entry if the store's format does not allow it yet.</summary>
-    public static PartitionEvents Through(this PartitionEvents entry, FormatGate? gate) =>
-        IsLarge(entry) && gate?.TryPass(StoreFormat.V2) == false ? entry with { StaysPlain = true } : entry;
+    public static PartitionEvents WithAllowedFormat(this PartitionEvents entry, FormatGate? gate) =>
+        IsLarge(entry) && gate?.TryEnable(StoreFormat.V2) == false ? entry with { SkipCompression = true } : entry;
 
-    public static PartitionSnapshot Through(this PartitionSnapshot snapshot, FormatGate? gate) =>
-        IsLarge(snapshot) && gate?.TryPass(StoreFormat.V2) == false ? snapshot with { StaysPlain = true } : snapshot;
+    public static PartitionSnapshot WithAllowedFormat(this PartitionSnapshot snapshot, FormatGate? gate) =>
+        IsLarge(snapshot) && gate?.TryEnable(StoreFormat.V2) == false ? snapshot with { SkipCompression = true } : snapshot;
 
-    private static bool IsLarge(PartitionEvents entry) => entry.Events.Length >= CompressFromEvents;
+    private static bool IsLarge(PartitionEvents entry) => entry.Events.Length >= MinEventsToCompress;
 
-    private static bool IsLarge(PartitionSnapshot snapshot) => snapshot.Jobs.Sum(job => job.Open.Length) >= CompressFromOpen;
+    private static bool IsLarge(PartitionSnapshot snapshot) => snapshot.Jobs.Sum(job => job.Open.Length) >= MinOpenExecutionsToCompress;
 
     private static byte[] Write(PartitionEvents entry) => Write(
         Proto.PartitionEvents.EventsFieldNumber,
         entry.Events.Select(new FireEvents().ToProto),
         (entry with { Events = [] }).ToProto(),
-        compress: !entry.StaysPlain && IsLarge(entry));
+        compress: !entry.SkipCompression && IsLarge(entry));
 
     private static byte[] Write(PartitionSnapshot snapshot) => Write(
         Proto.PartitionSnapshot.JobsFieldNumber,
         snapshot.Jobs.Select(new ArmedStates().ToProto),
         (snapshot with { Jobs = [] }).ToProto(),
-        compress: !snapshot.StaysPlain && IsLarge(snapshot));
+        compress: !snapshot.SkipCompression && IsLarge(snapshot));
 
     private static byte[] Write(int field, IEnumerable<IMessage> items, IMessage rest, bool compress)
     {
         var bytes = new MemoryStream();
-        if (compress) bytes.Write([Compressed, 0, 0, 0, 0]);
-        using (var output = new CodedOutputStream(compress ? new ZLibStream(bytes, Quickly) : bytes))
+        if (compress) bytes.Write([CompressedMarker, 0, 0, 0, 0]);
+        using (var output = new CodedOutputStream(compress ? new ZLibStream(bytes, FastCompression) : bytes))
         {
             foreach (var item in items)
             {
@@ -95,9 +95,9 @@ internal static class PartitionEntries
 
     private static CodedInputStream Open(byte[] bytes)
     {
-        if (bytes is not [Compressed, ..]) return new CodedInputStream(bytes);
-        if (bytes.Length <= Head || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
+        if (bytes is not [CompressedMarker, ..]) return new CodedInputStream(bytes);
+        if (bytes.Length <= HeaderBytes || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
             throw new InvalidDataException("Its length does not match the recorded length.");
-        return new CodedInputStream(new ZLibStream(new MemoryStream(bytes, Head, bytes.Length - Head), CompressionMode.Decompress));
+        return new CodedInputStream(new ZLibStream(new MemoryStream(bytes, HeaderBytes, bytes.Length - HeaderBytes), CompressionMode.Decompress));
     }
 }

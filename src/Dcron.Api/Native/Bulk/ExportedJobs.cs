@@ -13,15 +13,15 @@ namespace Dcron.Api.Native.Bulk;
 /// <param name="notes">Warnings about data that the export omits.</param>
 internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableArray<CalendarDefinition>? calendars, IReadOnlyList<string> notes) : IResult
 {
-    private const int AtOnce = 500;
+    private const int JobsPerFlush = 500;
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
         var (response, cancel) = (httpContext.Response, httpContext.RequestAborted);
-        response.ContentType = JobsBulkApi.LinesType;
+        response.ContentType = JobsBulkApi.NdjsonType;
         if (notes.Count > 0) response.Headers["X-Dcron-Note"] = notes.ToArray();
         foreach (var calendar in calendars ?? []) WriteLine(response.BodyWriter, json => Write(json, calendar));
-        foreach (var part in jobs.Chunk(AtOnce))
+        foreach (var part in jobs.Chunk(JobsPerFlush))
         {
             foreach (var job in part) WriteLine(response.BodyWriter, json => Write(json, job));
             await response.BodyWriter.FlushAsync(cancel);

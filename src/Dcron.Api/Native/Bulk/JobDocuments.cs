@@ -11,14 +11,14 @@ namespace Dcron.Api.Native.Bulk;
 internal static class JobDocuments
 {
     /// <summary>Bytes read per document: <see cref="JsonBody.MaxBytes"/> plus room for read-ahead.</summary>
-    private const int MaxAhead = 2 * JsonBody.MaxBytes;
+    private const int MaxBytesPerDocument = 2 * JsonBody.MaxBytes;
 
     private static readonly JsonSerializerOptions Strict = new() { MaxDepth = JsonBody.MaxDepth + 1, DefaultBufferSize = 64 * 1024 };
 
     /// <exception cref="RefusalException">The body contains invalid JSON, or a document is too large.</exception>
     public static async IAsyncEnumerable<JsonElement> ReadAsync(Stream body, bool asLines, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var measured = new MeasuredStream(body, MaxAhead);
+        var measured = new LimitedStream(body, MaxBytesPerDocument);
         var documents = JsonSerializer.DeserializeAsyncEnumerable<JsonElement>(measured, topLevelValues: asLines, Strict, cancel).GetAsyncEnumerator(cancel);
         await using (documents)
         {
@@ -47,9 +47,9 @@ internal static class JobDocuments
     }
 
     /// <summary>Limits the bytes read since the last document, so that an unterminated one is not buffered forever.</summary>
-    private sealed class MeasuredStream(Stream from, int most) : Stream
+    private sealed class LimitedStream(Stream inner, int maxBytes) : Stream
     {
-        private long since;
+        private long bytesSinceReset;
 
         public override bool CanRead => true;
         public override bool CanSeek => false;
@@ -57,12 +57,12 @@ internal static class JobDocuments
         public override long Length => throw new NotSupportedException();
         public override long Position { get => throw new NotSupportedException(); set => throw new NotSupportedException(); }
 
-        public void Reset() => since = 0;
+        public void Reset() => bytesSinceReset = 0;
 
         public override async ValueTask<int> ReadAsync(Memory<byte> buffer, CancellationToken cancellationToken = default)
         {
-            var count = await from.ReadAsync(buffer, cancellationToken);
-            return (since += count) > most ? throw new TooLongException() : count;
+            var count = await inner.ReadAsync(buffer, cancellationToken);
+            return (bytesSinceReset += count) > maxBytes ? throw new TooLongException() : count;
         }
 
         public override Task<int> ReadAsync(byte[] buffer, int offset, int count, CancellationToken cancellationToken) =>

@@ -15,12 +15,12 @@ namespace Dcron.Api.Native.Bulk;
 /// <summary>Endpoints that apply and export jobs in bulk. Documents are streamed in both directions.</summary>
 internal static class JobsBulkApi
 {
-    public const string LinesType = "application/x-ndjson";
+    public const string NdjsonType = "application/x-ndjson";
 
     /// <summary>The body size limit. 100,000 jobs take about 30 MB.</summary>
     private const long MaxBytes = 1L << 30;
 
-    private static readonly string[] LinesTypes = [LinesType, "application/ndjson", "application/jsonl"];
+    private static readonly string[] NdjsonTypes = [NdjsonType, "application/ndjson", "application/jsonl"];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -33,44 +33,44 @@ internal static class JobsBulkApi
                 If there is no active scheduler, the request waits up to 30 s for one. After 10,000 validation errors the rest of the body is not
                 read, and the response is 400 `invalid-document`. Documents that were already applied are not rolled back.
                 """)
-            .Takes(
-                Parameter.OfText("owner",
+            .WithParameters(
+                Parameter.FreeText("owner",
                     "Sets the `owner` label of every job in the request. Existing jobs with a different owner, or with none, are rejected.", "team-a"),
                 Parameter.Flag("prune",
                     "Delete the owner's jobs that are not in the request, unless a document was rejected. Requires `owner`.", example: "false"),
                 Parameter.Flag("dryRun", "Report the result for each document without changing anything."),
                 Parameter.Flag("paused", "Pause every job in the request that is not already paused. New jobs are paused before they can run."))
-            .Body("NamedJob", many: true)
-            .Body("NamedJob", LinesType)
-            .Answers(200, "Applied");
+            .WithBody("NamedJob", many: true)
+            .WithBody("NamedJob", NdjsonType)
+            .Returns(200, "Applied");
         api.MapGet("/jobs:export", ExportAsync).Needs(Right.See)
             .Describe("exportJobs", """
                 Exports all jobs as documents, one per line, sorted by name. The output can be applied unchanged. `X-Dcron-Note` headers report what
                 the export omits: pauses, calendars and drained nodes.
                 """)
-            .Takes(
-                Parameter.OfText("owner", "Filter by the value of the `owner` label.", "team-a"),
+            .WithParameters(
+                Parameter.FreeText("owner", "Filter by the value of the `owner` label.", "team-a"),
                 Parameter.Flag("full", "Also export calendars and pauses. Calendars come first, each on a line with a `calendar` field, and paused jobs have a "
                     + "`paused` field. Earlier releases reject these lines."))
-            .Answers(200, "ExportedLine", type: LinesType);
+            .Returns(200, "ExportedLine", type: NdjsonType);
     }
 
     private static async Task<IResult> ApplyAsync(HttpContext http, CallerContext access, GuardedClient client, JobWarner warner, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
-        var owner = OwnerOf(query);
-        var (prune, dryRun, paused) = (query.Flag("prune"), query.Flag("dryRun"), query.Flag("paused"));
-        if (prune && owner is null) query.Wrong("prune", "requires 'owner', which selects the jobs that may be deleted", "true");
+        var owner = ReadOwner(query);
+        var (prune, dryRun, paused) = (query.GetFlag("prune"), query.GetFlag("dryRun"), query.GetFlag("paused"));
+        if (prune && owner is null) query.AddError("prune", "requires 'owner', which selects the jobs that may be deleted", "true");
         if (query.Refusal is { } refusal) return refusal;
-        if (RefuseType(http.Request, out var asLines) is { } badType) return badType;
+        if (ValidateContentType(http.Request, out var asLines) is { } badType) return badType;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
 
         var apply = new JobsApply(access.Demand(Right.Edit), client, clock, owner, dryRun, paused);
-        await apply.TakeAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted);
+        await apply.ApplyAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted);
         if (prune) await apply.PruneAsync(http.RequestAborted);
-        await apply.WarnAsync(warner, http.RequestAborted);
-        var summary = AppliedJob.Words.ToDictionary(word => word, word => apply.Results.Count(applied => applied.Result == word));
-        return JsonAnswer.Streamed(new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null));
+        await apply.AddWarningsAsync(warner, http.RequestAborted);
+        var summary = AppliedJob.ResultNames.ToDictionary(word => word, word => apply.Results.Count(applied => applied.Result == word));
+        return JsonReply.Streamed(new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null));
     }
 
     private static AppliedJobResponse ToResponse(AppliedJob applied) => new(
@@ -80,23 +80,23 @@ internal static class JobsBulkApi
     private static async Task<IResult> ExportAsync(HttpContext http, IJobProjection projection, IDcronClient client, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "owner", "full");
-        var (owner, full) = (OwnerOf(query), query.Flag("full"));
+        var (owner, full) = (ReadOwner(query), query.GetFlag("full"));
         if (query.Refusal is { } refusal) return refusal;
-        var all = (await JobReads.AllAsync(http, projection, clock)).Jobs;
-        return await JobsExport.MakeAsync(owner is { } label ? [.. all.Where(j => label.IsOn(j.Definition))] : all, full, client, http.RequestAborted);
+        var all = (await JobReads.ReadAllAsync(http, projection, clock)).Jobs;
+        return await JobsExport.CreateAsync(owner is { } label ? [.. all.Where(j => label.IsSetOn(j.Definition))] : all, full, client, http.RequestAborted);
     }
 
-    private static JobLabel? OwnerOf(QueryReader query)
+    private static JobLabel? ReadOwner(QueryReader query)
     {
-        if (query.Text("owner") is not { } text) return null;
-        var wrong = text.Length == 0 ? "is empty" : JobLabel.WrongValue(text);
-        if (wrong is not null) query.Wrong("owner", wrong, "team-a");
+        if (query.GetText("owner") is not { } text) return null;
+        var wrong = text.Length == 0 ? "is empty" : JobLabel.WhyInvalidValue(text);
+        if (wrong is not null) query.AddError("owner", wrong, "team-a");
         return new JobLabel(JobsApply.OwnerLabel, text);
     }
 
-    private static ApiProblem? RefuseType(HttpRequest request, out bool asLines)
+    private static ApiProblem? ValidateContentType(HttpRequest request, out bool asLines)
     {
-        asLines = MediaTypeHeaderValue.TryParse(request.ContentType, out var type) && LinesTypes.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase);
-        return asLines ? null : JsonBody.RefuseDeclared(request, LinesType);
+        asLines = MediaTypeHeaderValue.TryParse(request.ContentType, out var type) && NdjsonTypes.Contains(type.MediaType.Value, StringComparer.OrdinalIgnoreCase);
+        return asLines ? null : JsonBody.ValidateContentType(request, NdjsonType);
     }
 }

@@ -13,17 +13,17 @@ namespace Dcron.Application.Alerts.Channels;
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
     private const string TypeHeader = "Content-Type";
-    private const int MaxErrorCode = 40;
+    private const int MaxErrorCodeLength = 40;
 
-    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly HttpClient http = WebhookSender.Client();
+    private readonly HttpClient http = WebhookSender.CreateHttpClient();
 
-    /// <inheritdoc cref="DkronWebhook.ReadHeader"/>
+    /// <inheritdoc cref="DkronWebhook.ParseHeader"/>
     public static (string Name, string Value) ReadHeader(string header) =>
-        Ascii.IsValid(header) ? DkronWebhook.ReadHeader(header) : throw new FormatException("a header must contain only ASCII characters");
+        Ascii.IsValid(header) ? DkronWebhook.ParseHeader(header) : throw new FormatException("a header must contain only ASCII characters");
 
-    public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsType).Value ?? "application/json";
+    public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsContentType).Value ?? "application/json";
 
     /// <param name="delivery">The delivery id, which stays the same across retries so that the receiver can deduplicate. Null omits it.</param>
     public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
@@ -50,26 +50,26 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     /// <summary>Whether the text is a code such as <c>channel_is_archived</c>, and not an echo of a secret.</summary>
     internal static bool IsErrorCode(string text, IEnumerable<string> secrets)
     {
-        var isSnakeCase = text.Length <= MaxErrorCode && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_');
+        var isSnakeCase = text.Length <= MaxErrorCodeLength && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_');
         return isSnakeCase && !secrets.Any(secret => secret.Length > 0 && Overlaps(secret));
 
         bool Overlaps(string secret) => secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal);
     }
 
-    private static string Through(Uri url) => ProxyRules.NameOf(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
+    private static string DescribeProxy(Uri url) => ProxyRules.GetProxyAddress(HttpClient.DefaultProxy, url) is { } proxy ? $" (through the proxy {proxy})" : "";
 
-    private static bool IsType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
+    private static bool IsContentType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
 
     private async Task<(Receipt Receipt, int? Status)> RequestAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel)
     {
-        using var patience = new CancellationTokenSource(AnswerWithin, clock);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
+        using var timeout = new CancellationTokenSource(RequestTimeout, clock);
+        using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
         try
         {
-            using var request = RequestOf(target, body, delivery);
+            using var request = CreateRequest(target, body, delivery);
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
-            var code = status >= 400 && target.ReturnsErrorCodes ? await ErrorCodeAsync(answer, target, both.Token) : "";
+            var code = status >= 400 && target.ReturnsErrorCodes ? await ReadErrorCodeAsync(answer, target, both.Token) : "";
             var receipt = status switch
             {
                 < 300 => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
@@ -83,11 +83,11 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
         catch (HttpRequestException e)
         {
-            return (new Receipt(DeliveryState.Sending, Describe(e) + Through(target.Url)), null);
+            return (new Receipt(DeliveryState.Sending, Describe(e) + DescribeProxy(target.Url)), null);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return (new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s{Through(target.Url)}"), null);
+            return (new Receipt(DeliveryState.Sending, $"timed out after {RequestTimeout.TotalSeconds:0} s{DescribeProxy(target.Url)}"), null);
         }
     }
 
@@ -98,11 +98,11 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         return wait < TimeSpan.Zero ? TimeSpan.Zero : wait;
     }
 
-    private static async Task<string> ErrorCodeAsync(HttpResponseMessage answer, HttpTarget target, CancellationToken cancel)
+    private static async Task<string> ReadErrorCodeAsync(HttpResponseMessage answer, HttpTarget target, CancellationToken cancel)
     {
         try
         {
-            await answer.Content.LoadIntoBufferAsync(2 * MaxErrorCode, cancel);
+            await answer.Content.LoadIntoBufferAsync(2 * MaxErrorCodeLength, cancel);
             var text = Encoding.ASCII.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)).Trim();
             return IsErrorCode(text, [target.Url.OriginalString, target.Secret, .. target.Headers.Select(header => header.Value)]) ? text : "";
         }
@@ -113,10 +113,10 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         }
     }
 
-    private HttpRequestMessage RequestOf(HttpTarget target, byte[] body, string? delivery)
+    private HttpRequestMessage CreateRequest(HttpTarget target, byte[] body, string? delivery)
     {
         var request = new HttpRequestMessage(target.Method, target.Url) { Content = body.Length > 0 ? new ByteArrayContent(body) : null };
-        foreach (var (name, value) in target.Headers.Where(header => !IsType(header)).Append((TypeHeader, ContentType(target))))
+        foreach (var (name, value) in target.Headers.Where(header => !IsContentType(header)).Append((TypeHeader, ContentType(target))))
             if (!request.Headers.TryAddWithoutValidation(name, value)) request.Content?.Headers.TryAddWithoutValidation(name, value);
         if (!request.Headers.Contains("User-Agent")) request.Headers.Add("User-Agent", "Dcron");
         if (target.Url.UserInfo is { Length: > 0 } account)

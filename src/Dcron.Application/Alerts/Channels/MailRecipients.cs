@@ -16,23 +16,23 @@ internal sealed class MailRecipients
     {
         foreach (var text in to)
         {
-            if (MailSender.Mailbox(text) is not { } mailbox) invalid++;
+            if (MailSender.ParseMailbox(text) is not { } mailbox) invalid++;
             else if (configured.TryAdd(mailbox.Address, text)) Valid.Add(mailbox);
         }
     }
 
     public List<MailboxAddress> Valid { get; } = [];
 
-    public void Refuse(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
+    public void RecordRejection(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
         refusals.Add((mailbox.Address, SmtpReplies.IsPermanent(status), $"{(int)status} {text}"));
 
-    public Receipt Accepted() => new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
+    public Receipt AcceptedReceipt() => new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
     {
         Deferred = [.. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address])],
     };
 
     /// <summary>No recipient got the message, so it can be retried as a whole.</summary>
-    public Receipt NoneAccepted() =>
+    public Receipt NoneAcceptedReceipt() =>
         new(refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending, string.Join(", ", Problems()));
 
     // Permanent refusals come first: the detail is truncated, and no retry will report them again.

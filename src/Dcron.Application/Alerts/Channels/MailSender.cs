@@ -19,16 +19,16 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Returns null unless the text is exactly one address.</summary>
-    public static MailboxAddress? Mailbox(string text) =>
+    public static MailboxAddress? ParseMailbox(string text) =>
         !text.Any(char.IsControl) && MailboxAddress.TryParse(text, out var mailbox) && mailbox.Domain.Length > 0 ? mailbox : null;
 
-    public async Task<Receipt> SendAsync(string delivery, IReadOnlyList<string> to, (string Subject, string Text, string Html) said, CancellationToken cancel)
+    public async Task<Receipt> SendAsync(string delivery, IReadOnlyList<string> to, (string Subject, string Text, string Html) content, CancellationToken cancel)
     {
         if (to.Count == 0) return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
         var recipients = new MailRecipients(to);
         if (recipients.Valid.Count == 0) return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
-        var body = new BodyBuilder { TextBody = said.Text, HtmlBody = said.Html }.ToMessageBody();
-        using var mail = new MimeMessage([smtp.From], recipients.Valid, said.Subject.ReplaceLineEndings(" "), body)
+        var body = new BodyBuilder { TextBody = content.Text, HtmlBody = content.Html }.ToMessageBody();
+        using var mail = new MimeMessage([smtp.From], recipients.Valid, content.Subject.ReplaceLineEndings(" "), body)
         {
             Date = clock.GetUtcNow(),
             MessageId = $"{delivery}@{smtp.From.Domain}",
@@ -39,16 +39,16 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         try
         {
             await SubmitAsync(mail, recipients, replies, deadline);
-            return recipients.Accepted();
+            return recipients.AcceptedReceipt();
         }
         catch (NoRecipientException)
         {
-            return recipients.NoneAccepted();
+            return recipients.NoneAcceptedReceipt();
         }
         catch (SmtpCommandException e)
         {
             return new Receipt(SmtpReplies.IsPermanent(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
-                $"the mail server returned {(int)e.StatusCode} {replies.Clean(e.Message)}");
+                $"the mail server returned {(int)e.StatusCode} {replies.Sanitize(e.Message)}");
         }
         catch (Exception e) when (!cancel.IsCancellationRequested && Describe(e, replies, deadline) is { } detail)
         {
@@ -75,12 +75,12 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) => e switch
     {
         OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.Section}.oauth",
-        AuthenticationException => $"SMTP authentication failed: {replies.Clean(e.Message)}",
-        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Clean(e.Message)}; check {smtp.Section}.user and security",
+        AuthenticationException => $"SMTP authentication failed: {replies.Sanitize(e.Message)}",
+        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Sanitize(e.Message)}; check {smtp.Section}.user and security",
         SslHandshakeException =>
             $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.Section}.security and ca-file",
         NotSupportedException => $"{e.Message} Check {smtp.Section}.security and user",
-        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {replies.Clean(e.Message)}",
+        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {replies.Sanitize(e.Message)}",
         OperationCanceledException or TimeoutException => deadline.IsSubmitted
             ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
             : $"the mail server did not accept the message within {SubmitTimeout.TotalSeconds:0} s",
@@ -120,7 +120,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
         catch (Exception e) when (e is AuthenticationException or ProtocolException or IOException && replies.LastRefusal is { } refusal)
         {
             // The token may have been revoked, or issued before a permission was granted.
-            if (token is not null) tokens.Forget();
+            if (token is not null) tokens.Invalidate();
             throw new AuthenticationException(refusal, e);
         }
     }
@@ -138,7 +138,7 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     private sealed class Client(MailRecipients recipients, SmtpReplies replies) : SmtpClient(replies)
     {
         protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
-            recipients.Refuse(mailbox, response.StatusCode, replies.Clean(response.Response));
+            recipients.RecordRejection(mailbox, response.StatusCode, replies.Sanitize(response.Response));
 
         protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new NoRecipientException();
     }

@@ -11,14 +11,14 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
 
     private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
 
-    private readonly Lazy<HttpClient> http = new(WebhookSender.Client);
-    private readonly SemaphoreSlim oneRequest = new(1);
+    private readonly Lazy<HttpClient> http = new(WebhookSender.CreateHttpClient);
+    private readonly SemaphoreSlim requestLock = new(1);
     private volatile Token? cached;
 
     /// <exception cref="OAuthException">The message is safe to show.</exception>
     public async Task<string> GetAsync(OAuthSettings settings, CancellationToken cancel)
     {
-        await oneRequest.WaitAsync(cancel);
+        await requestLock.WaitAsync(cancel);
         try
         {
             // A configuration reload creates new settings, which invalidates the token.
@@ -27,16 +27,16 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
         }
         finally
         {
-            oneRequest.Release();
+            requestLock.Release();
         }
     }
 
-    public void Forget() => cached = null;
+    public void Invalidate() => cached = null;
 
     public void Dispose()
     {
         if (http.IsValueCreated) http.Value.Dispose();
-        oneRequest.Dispose();
+        requestLock.Dispose();
     }
 
     private async Task<Token> RequestAsync(OAuthSettings settings, CancellationToken cancel)
@@ -53,11 +53,11 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
             using var response = await http.Value.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linked.Token);
             await response.Content.LoadIntoBufferAsync(MaxResponse, linked.Token);
             var json = Parse(await response.Content.ReadAsByteArrayAsync(linked.Token));
-            if (!response.IsSuccessStatusCode) throw new OAuthException($"HTTP {(int)response.StatusCode}{ErrorOf(json, settings)}");
-            if (Member(json, "access_token") is not { ValueKind: JsonValueKind.String } value || value.ValueEquals(""))
+            if (!response.IsSuccessStatusCode) throw new OAuthException($"HTTP {(int)response.StatusCode}{DescribeError(json, settings)}");
+            if (GetMember(json, "access_token") is not { ValueKind: JsonValueKind.String } value || value.ValueEquals(""))
                 throw new OAuthException("the response has no access_token");
             // Some providers send the lifetime as a string.
-            var seconds = int.TryParse($"{Member(json, "expires_in")}", CultureInfo.InvariantCulture, out var given) ? given : DefaultLifetimeSeconds;
+            var seconds = int.TryParse($"{GetMember(json, "expires_in")}", CultureInfo.InvariantCulture, out var given) ? given : DefaultLifetimeSeconds;
             return new Token(settings, value.GetString()!, requestedAt, TimeSpan.FromSeconds(seconds * 0.9));
         }
         catch (HttpRequestException e)
@@ -71,15 +71,15 @@ public sealed class OAuthTokens(TimeProvider clock) : IDisposable
     }
 
     // Uses only the standard error code and Microsoft Entra's number, because the description may echo the request.
-    private static string ErrorOf(JsonElement json, OAuthSettings settings)
+    private static string DescribeError(JsonElement json, OAuthSettings settings)
     {
-        var code = $"{Member(json, "error")}";
-        var number = Member(json, "error_codes") is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().FirstOrDefault() : default;
+        var code = $"{GetMember(json, "error")}";
+        var number = GetMember(json, "error_codes") is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().FirstOrDefault() : default;
         return (HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? " " + code : "")
             + (number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : "");
     }
 
-    private static JsonElement Member(JsonElement json, string name) =>
+    private static JsonElement GetMember(JsonElement json, string name) =>
         json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value : default;
 
     private static JsonElement Parse(byte[] body)

@@ -12,19 +12,19 @@ internal static class SizeLimit
     {
         var body = render(notification);
         if (maxSize == 0 || body.Length <= maxSize) return body;
-        foreach (var shorter in Shortened(notification))
+        foreach (var shorter in ShorterVersions(notification))
             if ((body = render(shorter)).Length <= maxSize) break;
         return body;
     }
 
     // Output is dropped first, because the link leads to it. The failed jobs and their causes are dropped last.
-    private static IEnumerable<Notification> Shortened(Notification next)
+    private static IEnumerable<Notification> ShorterVersions(Notification next)
     {
         foreach (var length in OutputLengths)
-            if (length < next.MaxOutput) yield return next = next with { MaxOutput = length };
+            if (length < next.MaxOutputLength) yield return next = next with { MaxOutputLength = length };
         yield return next = next with { MaxNames = FewNames };
         while (next.MaxSections > 1) yield return next = next with { MaxSections = next.MaxSections - 1 };
         for (var count = next.Message.Alerts.Length * 3 / 4; count > 0; count = count * 3 / 4) yield return next = next with { MaxAlerts = count };
-        yield return next with { MaxFact = ShortFact };
+        yield return next with { MaxFactLength = ShortFact };
     }
 }

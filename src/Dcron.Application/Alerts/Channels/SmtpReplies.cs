@@ -11,7 +11,7 @@ namespace Dcron.Application.Alerts.Channels;
 /// </summary>
 internal sealed partial class SmtpReplies(string user, string password) : IProtocolLogger
 {
-    private const int MaxReply = 4096;
+    private const int MaxReplyBytes = 4096;
 
     private readonly List<string> secrets = password.Length == 0 ? [] : [Base64($"\0{user}\0{password}"), Base64(password), password];
     private readonly List<byte> reply = [];
@@ -30,17 +30,17 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
     }
 
     /// <summary>Returns one line without credentials. A server may quote the command that it rejects, whole or truncated.</summary>
-    public string Clean(string text)
+    public string Sanitize(string text)
     {
         var masked = secrets.Aggregate(text, (rest, secret) => rest.Replace(secret, SecretNames.Mask, StringComparison.Ordinal));
-        return Blanks().Replace(Encoded().Replace(masked, SecretNames.Mask), " ").Trim();
+        return WhitespacePattern().Replace(Base64Pattern().Replace(masked, SecretNames.Mask), " ").Trim();
     }
 
     public void LogClient(byte[] buffer, int offset, int count) => reply.Clear();
 
     public void LogServer(byte[] buffer, int offset, int count)
     {
-        reply.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReply - reply.Count)));
+        reply.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReplyBytes - reply.Count)));
         if (reply is not [(byte)'4' or (byte)'5', _, _, ..]) return;
         var text = Encoding.UTF8.GetString([.. reply]);
         LastRefusal = $"{text[..Math.Min(3, text.Length)]} {string.Join(' ', text.Split('\n').Where(line => line.Length > 4).Select(line => line[4..]))}";
@@ -53,8 +53,8 @@ internal sealed partial class SmtpReplies(string user, string password) : IProto
     private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 
     [GeneratedRegex(@"[\s\p{Cc}]+", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex Blanks();
+    private static partial Regex WhitespacePattern();
 
     [GeneratedRegex("[A-Za-z0-9+/=]{32,}", RegexOptions.None, Timeout.Infinite)]
-    private static partial Regex Encoded();
+    private static partial Regex Base64Pattern();
 }

@@ -25,7 +25,7 @@ public sealed partial class ChannelDirectory
         copy.Current.Subscribe(_ => Refresh());
     }
 
-    public static string Overridden => "a channel in the configuration files has the same name and is used instead. Delete this one, or rename that one";
+    public static string OverriddenMessage => "a channel in the configuration files has the same name and is used instead. Delete this one, or rename that one";
 
     public AlertSettings FromFiles => files.Value;
 
@@ -43,7 +43,7 @@ public sealed partial class ChannelDirectory
             Policies.Set(effective.Policy);
 
             HashSet<(string Channel, string Problem)> problems =
-                [.. effective.Broken.Select(one => (one.Key, one.Value)), .. isOverridden[true].Select(channel => (channel.Name, Overridden))];
+                [.. effective.BrokenChannels.Select(one => (one.Key, one.Value)), .. isOverridden[true].Select(channel => (channel.Name, OverriddenMessage))];
             foreach (var (channel, problem) in problems.Except(logged)) Unusable(log, channel, problem);
             logged = problems;
         }
@@ -59,7 +59,7 @@ public sealed partial class ChannelDirectory
             all.Add(own.ReadChannel(channel.Name, channel.Settings.SetItems(credentials ?? ChannelField.NoValues), problems));
             // A broken channel keeps its route, so that its notifications are queued and listed instead of skipped.
             channels = channels.Add(all[^1].Policy.Find(channel.Name) ?? new AlertChannel(channel.Name, channel.Type, PerHour: 60));
-            if (credentials is null) broken[channel.Name] = WhyLocked(channel, keys);
+            if (credentials is null) broken[channel.Name] = WhyUndecryptable(channel, keys);
             else if (problems.Count > 0) broken[channel.Name] = string.Join("; ", problems);
         }
 
@@ -69,17 +69,17 @@ public sealed partial class ChannelDirectory
             Targets = all.SelectMany(one => one.Targets).ToDictionary(),
             Zones = all.SelectMany(one => one.Zones).ToDictionary(),
             MailServers = all.SelectMany(one => one.MailServers).ToDictionary(),
-            Broken = broken,
-            Letters = own.Letters,
+            BrokenChannels = broken,
+            Digests = own.Digests,
             KeyDir = own.KeyDir,
             ReadChannel = own.ReadChannel,
-            Heartbeat = own.Heartbeat,
-            HeartbeatEvery = own.HeartbeatEvery,
+            HeartbeatUrl = own.HeartbeatUrl,
+            HeartbeatInterval = own.HeartbeatInterval,
             OutageGrace = own.OutageGrace,
         };
     }
 
-    private static string WhyLocked(ManagedChannel channel, ImmutableArray<ChannelKey> keys) => keys.Any(key => key.Id == channel.KeyId)
+    private static string WhyUndecryptable(ManagedChannel channel, ImmutableArray<ChannelKey> keys) => keys.Any(key => key.Id == channel.KeyId)
         ? $"its stored credentials are damaged. Enter {string.Join(", ", channel.Credentials)} again"
         : $"the key of its credentials ({channel.KeyId}) is missing. Enter {string.Join(", ", channel.Credentials)} again, "
             + $"or copy the key file into {AlertSettings.Section}.key-dir";

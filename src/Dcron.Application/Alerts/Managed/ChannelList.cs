@@ -39,16 +39,16 @@ public sealed class ChannelList(IChannelClient client, ChannelCopy copy, Channel
         var attempted = shown.Deliveries.Where(delivery => delivery.IsOver || delivery.Detail.Length > 0 && delivery.Tries > 0).ToLookup(one => one.Channel);
         return
         [
-            .. from info in managed.Select(InfoOf).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
+            .. from info in managed.Select(ToChannelInfo).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
                select info.Status == ChannelStatus.Overridden ? info : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
         ];
     }
 
-    internal ChannelInfo InfoOf(ManagedChannel channel)
+    internal ChannelInfo ToChannelInfo(ManagedChannel channel)
     {
         if (directory.FromFiles.Policy.Find(channel.Name) is not null)
-            return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.Overridden);
-        var (settings, problem) = (directory.Effective, directory.Effective.Broken.GetValueOrDefault(channel.Name));
+            return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.OverriddenMessage);
+        var (settings, problem) = (directory.Effective, directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name));
         var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
         return new ChannelInfo(channel.Name, channel.Type, receives, channel, problem is null ? ChannelStatus.Ok : ChannelStatus.Broken, problem ?? "");
     }

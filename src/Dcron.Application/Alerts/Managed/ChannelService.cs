@@ -23,7 +23,7 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         get
         {
             var problems = new List<Problem>();
-            directory.FromFiles.ReadChannel("email", ChannelField.NoValues.Add("type", "email").Add("to", AlertChannel.OwnerWord), problems);
+            directory.FromFiles.ReadChannel("email", ChannelField.NoValues.Add("type", "email").Add("to", AlertChannel.OwnerKeyword), problems);
             return problems.Count == 0;
         }
     }
@@ -41,11 +41,11 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
     /// <param name="revision">The revision that the caller edited, 0 for a new channel, or null to skip the check.</param>
     public async Task<ChannelSaved> PutAsync(string name, Values given, long? revision, CancellationToken cancel)
     {
-        var change = new Change("channel.put", $"channel/{Excerpt.Of(name)}");
+        var change = new Change("channel.put", $"channel/{Excerpt.Shorten(name)}");
         access.Demand(Right.Administer, change);
-        if (!ChannelRules.IsName(name)) throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
+        if (!ChannelRules.IsValidName(name)) throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
         var stored = await FindAsync(name, cancel);
-        if (await IsInFileAsync(name, stored, cancel)) throw InFile(name);
+        if (await IsInFileAsync(name, stored, cancel)) throw DefinedInFile(name);
         if (revision == 0 && stored is not null)
             throw new RefusalException(ProblemKind.ClusterRefused, $"Channel '{name}' already exists. Choose another name.");
 
@@ -61,22 +61,22 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         var answer = await SendAsync(change with { Command = ChannelRules.Describe(before, values) }, put, cancel);
         var saved = copy.Current.Value.Channels.FirstOrDefault(channel => channel.Name == name && channel.Ciphertext == put.Channel.Ciphertext);
         var kind = !answer.Changed ? JobChange.None : stored is null ? JobChange.Created : JobChange.Updated;
-        return new ChannelSaved(list.InfoOf(saved ?? put.Channel), kind, answer.Unreached);
+        return new ChannelSaved(list.ToChannelInfo(saved ?? put.Channel), kind, answer.Unreached);
     }
 
     /// <returns>The nodes that did not confirm it in time.</returns>
     public async Task<ImmutableArray<string>> DeleteAsync(string name, CancellationToken cancel)
     {
-        var change = new Change("channel.delete", $"channel/{Excerpt.Of(name)}");
+        var change = new Change("channel.delete", $"channel/{Excerpt.Shorten(name)}");
         access.Demand(Right.Administer, change);
-        if (await FindAsync(name, cancel) is not { } stored) throw await IsInFileAsync(name, null, cancel) ? InFile(name) : NotFound(name);
+        if (await FindAsync(name, cancel) is not { } stored) throw await IsInFileAsync(name, null, cancel) ? DefinedInFile(name) : NotFound(name);
         var was = $"was {ChannelRules.Describe(ChannelField.NoValues, stored.Settings)}";
         return (await SendAsync(change with { Command = was }, new ChannelCommand.Delete(name), cancel)).Unreached;
     }
 
-    private static RefusalException NotFound(string name) => new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Of(name)}' does not exist.");
+    private static RefusalException NotFound(string name) => new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Shorten(name)}' does not exist.");
 
-    private static RefusalException InFile(string name) =>
+    private static RefusalException DefinedInFile(string name) =>
         new(ProblemKind.ClusterRefused, $"Channel '{name}' is defined in a configuration file. Change it there, or choose another name.");
 
     private async Task<ManagedChannel?> FindAsync(string name, CancellationToken cancel)
@@ -92,11 +92,11 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
     private ChannelCommand.Put Encrypt(string name, Values values)
     {
         var settings = values.RemoveRange(ChannelField.All.Where(field => field.IsCredential).Select(field => field.Name));
-        var channel = new ManagedChannel(name, settings) { UpdatedAt = access.Now, UpdatedBy = access.By("") };
+        var channel = new ManagedChannel(name, settings) { UpdatedAt = access.Now, UpdatedBy = access.FormatAuthor("") };
         if (settings.Count == values.Count) return new ChannelCommand.Put(channel, []);
         try
         {
-            var key = copy.KeyForWriting();
+            var key = copy.GetOrCreateKey();
             return new ChannelCommand.Put(key.Seal(channel, values.RemoveRange(settings.Keys)), [key]);
         }
         catch (IOException e)

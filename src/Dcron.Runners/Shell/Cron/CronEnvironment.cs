@@ -11,13 +11,13 @@ internal static class CronEnvironment
     public const string FallbackDirectory = "/var/spool/cron";
 
     /// <summary>Builds cron's defaults plus the file's variables, which cannot override the user name. PAM's variables override the first part but not the second.</summary>
-    public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Of(
-        ShellWork work, Account account, CronFlavor flavor, IEnumerable<KeyValuePair<string, string>> ofNode)
+    public static (Dictionary<string, string> BelowPam, Dictionary<string, string> AbovePam) Build(
+        ShellWork work, Account account, CronFlavor flavor, IEnumerable<KeyValuePair<string, string>> nodeVariables)
     {
         var below = new Dictionary<string, string>();
         var above = new Dictionary<string, string> { ["SHELL"] = work.Shell ?? "/bin/sh", ["HOME"] = account.Home };
-        (flavor.PrefersPathOfPam ? below : above)["PATH"] = flavor.Path;
-        foreach (var (name, value) in flavor.PassesLocale ? ofNode : [])
+        (flavor.PrefersPamPath ? below : above)["PATH"] = flavor.Path;
+        foreach (var (name, value) in flavor.PassesLocale ? nodeVariables : [])
             if (name is "LANG" or "LANGUAGE" or ['L', 'C', '_', ..]) above[name] = value;
         foreach (var (name, value) in work.Environment) above[name] = value;
         above["LOGNAME"] = account.Name;
@@ -40,5 +40,5 @@ internal static class CronEnvironment
 
     /// <summary>The node's account, even in a container where it has only a UID.</summary>
     public static Account NodeAccount() =>
-        Account.FindNodesOwn() ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
+        Account.FindNodeUser() ?? new Account(LibC.geteuid().ToString(CultureInfo.InvariantCulture), LibC.geteuid(), LibC.getegid(), "/");
 }

@@ -21,7 +21,7 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
 
     /// <summary>Blocks on the file system and the account database.</summary>
     /// <returns>Null if the run sends no mail.</returns>
-    public static CronMail? Of(ShellWork work, Run run)
+    public static CronMail? ForRun(ShellWork work, Run run)
     {
         if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows()) return null;
         var to = work.Environment.GetValueOrDefault("MAILTO");
@@ -32,13 +32,13 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
         {
             var account = CronEnvironment.Apply(work, cron).User is { } user ? Launch.FindAccount(user, Unix.Current, run.Node) : CronEnvironment.NodeAccount();
             var recipients = (to ?? account.Name).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
-            if (recipients.Length == 0 || !recipients.All(CrontabSurroundings.IsMailAddress))
+            if (recipients.Length == 0 || !recipients.All(CrontabLineEnvironment.IsMailAddress))
                 return mail with { Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas" };
             if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
             to = string.Join(',', recipients);
             // Headers use the unresolved secret references, because a short secret cannot be masked.
-            var headers = HeadersOf(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
-            return mail with { Sendmail = LaunchOf(program, to, account, run.Node), Headers = headers };
+            var headers = FormatHeaders(run.UnresolvedWork as ShellWork ?? work, to, account, cron.Flavor);
+            return mail with { Sendmail = CreateSendmailLaunch(program, to, account, run.Node), Headers = headers };
         }
         catch (CannotStartException fault)
         {
@@ -47,24 +47,24 @@ internal sealed record CronMail(bool OnlyFailures, long Limit)
     }
 
     // Omits the crontab's variables, because setpriv starts as root and sendmail is often setuid.
-    private static Launch LaunchOf(string program, string to, Account account, string node)
+    private static Launch CreateSendmailLaunch(string program, string to, Account account, string node)
     {
         var variables = new Dictionary<string, string> { ["PATH"] = CronFlavor.Debian.Path, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };
         var launch = new Launch(program, ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to], null, "/", variables, Stdin: "");
-        return account.IsNodesOwn ? launch : RunAs.Wrap(launch, account, [], node);
+        return account.IsNodeUser ? launch : RunAs.Wrap(launch, account, [], node);
     }
 
-    private static string HeadersOf(ShellWork work, string to, Account account, CronFlavor flavor)
+    private static string FormatHeaders(ShellWork work, string to, Account account, CronFlavor flavor)
     {
         string[] headers =
         [
-            $"From: {(Variable("MAILFROM") is { } from && CrontabSurroundings.IsMailAddress(from) ? from : "root (Cron Daemon)")}",
+            $"From: {(Variable("MAILFROM") is { } from && CrontabLineEnvironment.IsMailAddress(from) ? from : "root (Cron Daemon)")}",
             $"To: {to}",
             $"Subject: Cron <{account.Name}@{Dns.GetHostName().Split('.')[0]}> {work.Command}",
             "MIME-Version: 1.0",
             $"Content-Type: {Variable("CONTENT_TYPE") ?? "text/plain; charset=UTF-8"}",
             $"Content-Transfer-Encoding: {Variable("CONTENT_TRANSFER_ENCODING") ?? "8bit"}",
-            .. CronEnvironment.Of(work, account, flavor, ofNode: []).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
+            .. CronEnvironment.Build(work, account, flavor, nodeVariables: []).AbovePam.Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
         ];
         return string.Concat(headers.Select(header => header.ReplaceLineEndings(" ") + "\n")) + "\n";
 

@@ -7,12 +7,12 @@ namespace Dcron.Runners.Shell.Cron;
 internal static class MailDelivery
 {
     /// <summary>How long an attempt's result waits for sendmail, so that a failure can be added to its output.</summary>
-    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+    public static readonly TimeSpan ResultWait = TimeSpan.FromSeconds(5);
 
     /// <summary>Long, because some sendmail programs have no queue and talk directly to a slow server.</summary>
     public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
 
-    private const int MaxComplaint = 1024;
+    private const int MaxErrorBytes = 1024;
 
     /// <returns>The failure reason, or null if sendmail accepted the message.</returns>
     public static async Task<string?> SendAsync(Launch sendmail, string headers, OutputSpool body, TimeProvider clock)
@@ -21,14 +21,14 @@ internal static class MailDelivery
         try
         {
             using var child = ChildProcess.Start(sendmail with { SamplesMemory = false });
-            var said = new OutputBuffer(MaxComplaint);
-            var pipe = new OutputPipe(child.Output[0], new EncodedOutput(Encoding.UTF8, said), null, clock);
+            var sendmailOutput = new OutputBuffer(MaxErrorBytes);
+            var pipe = new OutputPipe(child.Output[0], new EncodedOutput(Encoding.UTF8, sendmailOutput), null, clock);
             var isComplete = await WriteAsync(child.Input!, headers, body, timeout.Token);
             var exit = await child.Exited.WaitAsync(timeout.Token);
             await pipe.Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            pipe.Forget();
+            pipe.StopCapturing();
             if (exit.Code is 0) return isComplete ? null : "sendmail did not read the whole message";
-            return $"sendmail failed ({exit.Reason}) {said.ToText().ReplaceLineEndings(" ")}".TrimEnd();
+            return $"sendmail failed ({exit.Reason}) {sendmailOutput.ToText().ReplaceLineEndings(" ")}".TrimEnd();
         }
         catch (Exception fault)
         {

@@ -25,7 +25,7 @@ public static unsafe class PamProgram
     [SupportedOSPlatform("linux")]
     public static int Run()
     {
-        if (Environment.GetEnvironmentVariable(Marker) is null) return Refuse();
+        if (Environment.GetEnvironmentVariable(Marker) is null) return RejectDirectInvocation();
         LibC.SetThreadName("dcron-pam");
         var session = new PamSession(ReadBlock(), ReadBlock(), ReadBlock(), ReadBlock());
         ResetProcess();
@@ -39,14 +39,14 @@ public static unsafe class PamProgram
         [.. CronFlavor.Debian.PamServices, OwnService, .. CronFlavor.Cronie.PamServices, DefaultService],
         name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
 
-    private static int Refuse()
+    private static int RejectDirectInvocation()
     {
         const int usageError = 64;
         Console.Error.WriteLine("dcrond: the PAM wrapper is started by its node and cannot be run directly. See 'dcrond --help'.");
         return usageError;
     }
 
-    private static nint* ReadBlock() => (nint*)PosixSpawn.Texts(Read(BitConverter.ToInt32(Read(sizeof(int)))));
+    private static nint* ReadBlock() => (nint*)PosixSpawn.AllocateStringArray(Read(BitConverter.ToInt32(Read(sizeof(int)))));
 
     private static byte[] Read(int size)
     {
@@ -66,20 +66,20 @@ public static unsafe class PamProgram
     private static void ResetProcess()
     {
         const int setFlags = 2, closeOnExec = 1, noFile = 7, usualFiles = 1024, usualMask = 0b000_010_010, capabilitiesV3 = 0x20080522;
-        NativeFunction.OfLibC("fcntl").Call(Channel, setFlags, closeOnExec);
-        NativeFunction.OfLibC("umask").Call(usualMask);
+        NativeFunction.FromLibC("fcntl").Call(Channel, setFlags, closeOnExec);
+        NativeFunction.FromLibC("umask").Call(usualMask);
 
         var limit = stackalloc ulong[2];
-        NativeFunction.OfLibC("getrlimit").Call(noFile, (nint)limit);
+        NativeFunction.FromLibC("getrlimit").Call(noFile, (nint)limit);
         limit[0] = Math.Min(limit[1], usualFiles);
-        NativeFunction.OfLibC("setrlimit").Call(noFile, (nint)limit);
+        NativeFunction.FromLibC("setrlimit").Call(noFile, (nint)limit);
 
         // Inheritable capabilities would survive the change of user.
         var header = stackalloc int[] { capabilitiesV3, 0 };
         var sets = stackalloc int[6];
-        if (NativeFunction.OfLibC("capget").Call((nint)header, (nint)sets) != 0) return;
+        if (NativeFunction.FromLibC("capget").Call((nint)header, (nint)sets) != 0) return;
         sets[2] = sets[5] = 0;
-        NativeFunction.OfLibC("capset").Call((nint)header, (nint)sets);
+        NativeFunction.FromLibC("capset").Call((nint)header, (nint)sets);
     }
 
     // Grow the stack and C heap now, because an address space limit would prevent it later. Untouched heap costs no memory.

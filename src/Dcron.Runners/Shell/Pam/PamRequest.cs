@@ -28,7 +28,7 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     /// <param name="account">The job's account, or null for the node's.</param>
     /// <returns>Null if the command starts without the wrapper.</returns>
     /// <exception cref="CannotStartException"/>
-    public static PamRequest? Of(ShellWork work, Run run, Account? account, ImmutableArray<string> wrapper)
+    public static PamRequest? ForRun(ShellWork work, Run run, Account? account, ImmutableArray<string> wrapper)
     {
         if (run.Cron is not null)
         {
@@ -47,10 +47,10 @@ internal sealed record PamRequest(ImmutableArray<string> Wrapper, Account Accoun
     {
         ReadOnlyMemory<byte>[] blocks =
         [
-            TextBlock.Of([$"{(int)Use}", Account.Name, $"{Account.Uid}", $"{Account.Gid}", launch.WorkingDirectory, FallbackDirectory]),
-            TextBlock.Of([launch.Program, .. launch.Arguments]),
+            TextBlock.Encode([$"{(int)Use}", Account.Name, $"{Account.Uid}", $"{Account.Gid}", launch.WorkingDirectory, FallbackDirectory]),
+            TextBlock.Encode([launch.Program, .. launch.Arguments]),
             Inherited,
-            launch.EncodedEnvironment ?? TextBlock.Of(launch.Environment),
+            launch.EncodedEnvironment ?? TextBlock.Encode(launch.Environment),
         ];
         using var bytes = new MemoryStream();
         foreach (var block in blocks)

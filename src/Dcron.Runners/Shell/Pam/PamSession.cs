@@ -21,13 +21,13 @@ internal sealed unsafe class PamSession
     private const int Silent = 0x8000, EstablishCredentials = 2, DeleteCredentials = 4, TerminalItem = 3;
     private const int DefaultAction = 0, Ignore = 1, SigChld = 17, LastSignal = 64, EIntr = 4;
 
-    private readonly NativeFunction fork = OfLibC("fork"), wait4 = OfLibC("wait4"), exit = OfLibC("_exit"), execv = OfLibC("execv"),
-        setsid = OfLibC("setsid"), signal = OfLibC("signal"), initgroups = OfLibC("initgroups"), setgid = OfLibC("setgid"), setuid = OfLibC("setuid"),
-        chdir = OfLibC("chdir"), clearenv = OfLibC("clearenv"), putenv = OfLibC("putenv"), writev = OfLibC("writev"), close = OfLibC("close"),
-        dup2 = OfLibC("dup2"), strerror = OfLibC("strerror"), strlen = OfLibC("strlen");
+    private readonly NativeFunction fork = FromLibC("fork"), wait4 = FromLibC("wait4"), exit = FromLibC("_exit"), execv = FromLibC("execv"),
+        setsid = FromLibC("setsid"), signal = FromLibC("signal"), initgroups = FromLibC("initgroups"), setgid = FromLibC("setgid"), setuid = FromLibC("setuid"),
+        chdir = FromLibC("chdir"), clearenv = FromLibC("clearenv"), putenv = FromLibC("putenv"), writev = FromLibC("writev"), close = FromLibC("close"),
+        dup2 = FromLibC("dup2"), strerror = FromLibC("strerror"), strlen = FromLibC("strlen");
 
     private readonly NativeFunction pamStart, pamSetItem, pamAccount, pamSetCred, pamOpen, pamGetEnvList, pamClose, pamEnd, pamStrError;
-    private readonly int* errno = (int*)OfLibC("__errno_location").CallForPointer();
+    private readonly int* errno = (int*)FromLibC("__errno_location").CallForPointer();
 
     // Rules in access.conf and time.conf match this name.
     private readonly nint terminal = Marshal.StringToCoTaskMemUTF8("cron");
@@ -47,16 +47,16 @@ internal sealed unsafe class PamSession
         this.arguments = arguments;
         this.inherited = inherited;
         this.variables = variables;
-        (use, user, uid, gid) = ((PamUse)Number(settings[0]), settings[1], Number(settings[2]), Number(settings[3]));
+        (use, user, uid, gid) = ((PamUse)ParseNumber(settings[0]), settings[1], ParseNumber(settings[2]), ParseNumber(settings[3]));
         (directory, fallbackDirectory) = (settings[4], settings[5]);
-        nullDevice = OfLibC("fcntl").Call(PamProgram.LastReserved, duplicateCloseOnExec);
+        nullDevice = FromLibC("fcntl").Call(PamProgram.LastReserved, duplicateCloseOnExec);
 
         nint pam = 0;
         if (use != PamUse.Off && PamProgram.FindService() is { } name && NativeLibrary.TryLoad("libpam.so.0", out pam))
             service = Marshal.StringToCoTaskMemUTF8(name);
-        (pamStart, pamSetItem, pamAccount) = (Of(pam, "pam_start"), Of(pam, "pam_set_item"), Of(pam, "pam_acct_mgmt"));
-        (pamSetCred, pamOpen, pamGetEnvList) = (Of(pam, "pam_setcred"), Of(pam, "pam_open_session"), Of(pam, "pam_getenvlist"));
-        (pamClose, pamEnd, pamStrError) = (Of(pam, "pam_close_session"), Of(pam, "pam_end"), Of(pam, "pam_strerror"));
+        (pamStart, pamSetItem, pamAccount) = (FromLibrary(pam, "pam_start"), FromLibrary(pam, "pam_set_item"), FromLibrary(pam, "pam_acct_mgmt"));
+        (pamSetCred, pamOpen, pamGetEnvList) = (FromLibrary(pam, "pam_setcred"), FromLibrary(pam, "pam_open_session"), FromLibrary(pam, "pam_getenvlist"));
+        (pamClose, pamEnd, pamStrError) = (FromLibrary(pam, "pam_close_session"), FromLibrary(pam, "pam_end"), FromLibrary(pam, "pam_strerror"));
     }
 
     /// <summary>Ends the process.</summary>
@@ -67,7 +67,7 @@ internal sealed unsafe class PamSession
         RunPrecompiled();
     }
 
-    private static nint Number(nint text) => (nint)uint.Parse(Marshal.PtrToStringUTF8(text)!, CultureInfo.InvariantCulture);
+    private static nint ParseNumber(nint text) => (nint)uint.Parse(Marshal.PtrToStringUTF8(text)!, CultureInfo.InvariantCulture);
 
     [MethodImpl(Precompiled)]
     private void RunPrecompiled()
@@ -82,7 +82,7 @@ internal sealed unsafe class PamSession
         for (var number = 1; number <= LibC.SigTerm; number++) signal.Call(number, Ignore);
         signal.Call(SigChld, DefaultAction);
         var child = fork.Call();
-        if (child == 0) BecomeCommand();
+        if (child == 0) ExecCommand();
         if (child > 0) WaitFor(child);
         else ReportText(PamReport.ProgramFailed, strerror.CallForPointer(*errno));
 
@@ -100,19 +100,19 @@ internal sealed unsafe class PamSession
     {
         ReportText(PamReport.Service, service);
         nint started = 0;
-        Require(pamStart.Call(service, user, conversation, (nint)(&started)), PamReport.SessionFailed);
+        ExitOnPamError(pamStart.Call(service, user, conversation, (nint)(&started)), PamReport.SessionFailed);
         handle = started;
-        Require(pamSetItem.Call(handle, TerminalItem, terminal), PamReport.SessionFailed);
-        Require(pamAccount.Call(handle, Silent), PamReport.AccountDenied);
-        Require(pamSetCred.Call(handle, EstablishCredentials | Silent), PamReport.SessionFailed);
+        ExitOnPamError(pamSetItem.Call(handle, TerminalItem, terminal), PamReport.SessionFailed);
+        ExitOnPamError(pamAccount.Call(handle, Silent), PamReport.AccountDenied);
+        ExitOnPamError(pamSetCred.Call(handle, EstablishCredentials | Silent), PamReport.SessionFailed);
         var result = pamOpen.Call(handle, Silent);
         if (result != 0) pamSetCred.Call(handle, DeleteCredentials | Silent);
-        Require(result, PamReport.SessionFailed);
+        ExitOnPamError(result, PamReport.SessionFailed);
     }
 
     // The user's directory and variables are applied only after the change of user.
     [MethodImpl(Precompiled)]
-    private void BecomeCommand()
+    private void ExecCommand()
     {
         for (var number = 1; number <= LastSignal; number++) signal.Call(number, DefaultAction);
         // Exit if the shim has died, because the command would run unsupervised.
@@ -158,7 +158,7 @@ internal sealed unsafe class PamSession
     }
 
     [MethodImpl(Precompiled)]
-    private void Require(int result, PamReport failure)
+    private void ExitOnPamError(int result, PamReport failure)
     {
         if (result == 0) return;
         ReportText(failure, pamStrError.CallForPointer(handle, result));

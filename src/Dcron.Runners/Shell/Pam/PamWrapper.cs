@@ -32,7 +32,7 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         {
             var process = UnixChild.Start(new Launch(request.Wrapper[0], request.Wrapper[1..], null, "/", FixedEnvironment, launch.Stdin)
             {
-                StreamsOf = (request.Account.Uid, request.Account.Gid),
+                StreamOwner = (request.Account.Uid, request.Account.Gid),
                 MarkStderr = launch.MarkStderr,
                 SamplesMemory = false,
                 PamChannel = theirs,
@@ -72,8 +72,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
         await channel.WriteAsync(request.Encode(launch), CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (await ReadUntilAsync(PamReport.Started) is var (pid, _))
         {
-            var command = process.FollowChild(pid);
-            _ = FollowAsync(command);
+            var command = process.TrackGrandchild(pid);
+            _ = WaitForCommandAsync(command);
             return command;
         }
 
@@ -86,18 +86,18 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
 
     private async Task<string> DescribeCrashAsync()
     {
-        var said = new byte[1024];
-        var reading = process.Output[^1].ReadAsync(said).AsTask();
+        var buffer = new byte[1024];
+        var reading = process.Output[^1].ReadAsync(buffer).AsTask();
         await ((Task)reading).WaitAsync(Supervisor.OutputGrace, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var text = reading.IsCompletedSuccessfully ? Encoding.UTF8.GetString(said, 0, await reading).ReplaceLineEndings(" ") : "";
+        var text = reading.IsCompletedSuccessfully ? Encoding.UTF8.GetString(buffer, 0, await reading).ReplaceLineEndings(" ") : "";
         return $"the PAM wrapper failed ({(await process.Exited).Reason}); check the installation and the PAM modules. {text}".TrimEnd();
     }
 
-    private async Task FollowAsync(UnixChild command)
+    private async Task WaitForCommandAsync(UnixChild command)
     {
         if (await ReadUntilAsync(PamReport.Ended) is var (status, used))
         {
-            var exit = failure is null ? ChildExit.OfStatus(status) : ChildExit.Unknown with { StartFailure = failure };
+            var exit = failure is null ? ChildExit.FromWaitStatus(status) : ChildExit.Unknown with { StartFailure = failure };
             command.ReportEnd(exit, MemoryMarshal.Read<Rusage>(used));
         }
         else

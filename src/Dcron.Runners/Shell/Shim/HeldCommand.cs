@@ -18,7 +18,7 @@ internal sealed class HeldCommand
     private readonly TimeSpan? timeout;
     private readonly Fence? fence;
     private volatile int pid;
-    private bool hasReportedPid, isGivenUp;
+    private bool hasReportedPid, isOutputDropped;
     private long reportedOutput;
 
     public HeldCommand(Start start, TimeProvider clock)
@@ -49,7 +49,7 @@ internal sealed class HeldCommand
         RunEnd end;
         try
         {
-            supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock) { Began = its => pid = its, Used = used => usage = used };
+            supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock) { OnProcessStarted = its => pid = its, OnResourceUsage = used => usage = used };
             end = await supervisor.RunAsync(Stop.Requested, Stop.Killed);
         }
         catch (Exception fault)
@@ -58,7 +58,7 @@ internal sealed class HeldCommand
             end = RunEnd.Failed($"the shim failed with {fault.GetType().Name}: {fault.Message}");
         }
 
-        var (explained, at) = (Stop.Explain(end), clock.Now());
+        var (explained, at) = (Stop.ApplyStopReason(end), clock.Now());
         if (supervisor is not null)
         {
             await supervisor.MailAsync(explained, Stop.Killed);
@@ -70,9 +70,9 @@ internal sealed class HeldCommand
     }
 
     /// <summary>Builds a result for a command whose report failed. The output is omitted, because it may be the cause.</summary>
-    public Ended GiveUp(Exception fault)
+    public Ended CreateFallbackResult(Exception fault)
     {
-        isGivenUp = true;
+        isOutputDropped = true;
         var ended = Result ?? new RunEnd(Outcome.Lost, null, "").ToProto(Key, clock.Now(), null);
         ended.Reason = $"the shim failed with {fault.GetType().Name} while it reported the result: {fault.Message}";
         return ended;
@@ -83,17 +83,17 @@ internal sealed class HeldCommand
         if (clock.GetElapsedTime(startedAt) >= timeout) Stop.TimeOut();
     }
 
-    /// <param name="heardAt">Boot-clock time of the last heartbeat from a node that the scheduler considers alive.</param>
-    public void EnforceFence(long heardAt, long now, string node)
+    /// <param name="lastHeartbeatAt">Boot-clock time of the last heartbeat from a node that the scheduler considers alive.</param>
+    public void EnforceFence(long lastHeartbeatAt, long now, string node)
     {
-        var away = now - Math.Max(heardAt, orderedAt);
+        var away = now - Math.Max(lastHeartbeatAt, orderedAt);
         if (away >= fence?.TerminateAfter)
             Stop.Request(Outcome.Lost, $"terminated because node {node} did not reach a scheduler within its return grace, and the job forbids overlap");
         if (away >= fence?.KillAfter) Stop.Kill();
     }
 
     /// <summary>Sends the command's full state to a node that has just attached.</summary>
-    public void Introduce(ShimChannel node)
+    public void SendFullState(ShimChannel node)
     {
         (hasReportedPid, reportedOutput) = (false, 0);
         node.Send(new Frame { Held = description });
@@ -103,13 +103,13 @@ internal sealed class HeldCommand
     /// <summary>Sends the changes since the last report. Most commands end before their first report, so they send only one.</summary>
     public void Report(ShimChannel node)
     {
-        if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Of(pid) is { } process)
+        if (Result is null && !hasReportedPid && pid != 0 && ProcessIdentity.Find(pid) is { } process)
         {
             hasReportedPid = true;
             node.Send(new Frame { Began = new() { Key = Key, Pid = process.Pid, Started = process.Started } });
         }
 
-        foreach (var (offset, bytes) in isGivenUp ? [] : output.Since(reportedOutput))
+        foreach (var (offset, bytes) in isOutputDropped ? [] : output.GetChunksSince(reportedOutput))
         {
             node.Send(new Frame { Output = new() { Key = Key, Offset = offset, Bytes = UnsafeByteOperations.UnsafeWrap(bytes) } });
             reportedOutput = offset + bytes.Length;

@@ -30,7 +30,7 @@ internal sealed class ShimChannel
     public ShimChannel(Stream input, Stream output, Action closeOutput)
     {
         (this.input, this.output, this.closeOutput) = (new BufferedStream(input, BufferSize), output, closeOutput);
-        new Thread(Write) { IsBackground = true, Name = "shim writer" }.UnsafeStart();
+        new Thread(RunWriter) { IsBackground = true, Name = "shim writer" }.UnsafeStart();
     }
 
     /// <summary>Whether the peer is falling behind.</summary>
@@ -42,7 +42,7 @@ internal sealed class ShimChannel
     /// <summary>Completes after <see cref="Close"/>, once everything is written or the peer is gone.</summary>
     public Task Flushed => flushed.Task;
 
-    public static ShimChannel Over(Socket socket)
+    public static ShimChannel FromSocket(Socket socket)
     {
         var stream = new NetworkStream(socket, ownsSocket: true);
         return new ShimChannel(stream, stream, () => socket.Shutdown(SocketShutdown.Send));
@@ -92,9 +92,9 @@ internal sealed class ShimChannel
         }
     }
 
-    private void Write()
+    private void RunWriter()
     {
-        for (var writing = new ArrayBufferWriter<byte>(); Swap(ref writing); writing = Emptied(writing))
+        for (var writing = new ArrayBufferWriter<byte>(); Swap(ref writing); writing = Recycle(writing))
         {
             if (!Try(() => output.Write(writing.WrittenSpan))) Close();
         }
@@ -114,7 +114,7 @@ internal sealed class ShimChannel
     }
 
     // Drops an oversized buffer, so that one burst does not hold memory for the life of the process.
-    private static ArrayBufferWriter<byte> Emptied(ArrayBufferWriter<byte> buffer)
+    private static ArrayBufferWriter<byte> Recycle(ArrayBufferWriter<byte> buffer)
     {
         buffer.ResetWrittenCount();
         return buffer.Capacity > 64 * BufferSize ? new() : buffer;

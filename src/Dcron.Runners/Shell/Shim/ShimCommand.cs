@@ -41,7 +41,7 @@ public sealed class ShimCommand
 
     internal ulong Key => description.Key;
 
-    internal Action<int>? Began { get; init; }
+    internal Action<int>? OnProcessStarted { get; init; }
 
     /// <summary>Waits for the result and forwards stop requests to the shim. Never completes after the node has detached.</summary>
     public async Task<RunEnd> WaitAsync(Run run, CancellationToken stop)
@@ -53,15 +53,15 @@ public sealed class ShimCommand
         });
         using var killing = run.Kill.Register(() => Shim.Send(new Frame { Kill = Key }));
         var (end, usage) = await ended.Task;
-        if (usage is not null) run.Used?.Invoke(usage);
+        if (usage is not null) run.OnResourceUsage?.Invoke(usage);
         return end;
     }
 
-    internal void Begin(ProcessIdentity process)
+    internal void SetStarted(ProcessIdentity process)
     {
         Process = process;
-        Began?.Invoke(process.Pid);
+        OnProcessStarted?.Invoke(process.Pid);
     }
 
-    internal void End(RunEnd end, ResourceUsage? usage) => ended.TrySetResult((end, usage));
+    internal void SetResult(RunEnd end, ResourceUsage? usage) => ended.TrySetResult((end, usage));
 }

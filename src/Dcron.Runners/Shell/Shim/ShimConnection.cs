@@ -17,15 +17,15 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     public const int MaxUnansweredBeforeStart = 3;
 
     /// <summary>A shim that has sent a frame this recently needs no ping before a start, which saves a busy node the round trip.</summary>
-    private static readonly TimeSpan TrustedFor = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PingSkipWindow = TimeSpan.FromMilliseconds(100);
 
     private readonly Lock gate = new();
     private readonly Dictionary<ulong, ShimCommand> running = [];
     private readonly List<ShimCommand> held = [];
     private readonly TaskCompletionSource<Welcome?> welcomed = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private ulong lastKey;
-    private TaskCompletionSource<bool>? answer;
-    private long heardAt;
+    private TaskCompletionSource<bool>? pendingPing;
+    private long lastFrameAt;
     private int unanswered;
     private bool isDetached, isDead;
 
@@ -34,12 +34,12 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     public bool HasScope { get; init; }
 
     /// <summary>Whether the node's next process can attach to the shim, which then keeps each result until the node releases it.</summary>
-    public bool Listens { get; set; }
+    public bool IsListening { get; set; }
 
     public Incarnation Owner { get; private set; }
 
     /// <summary>The commands that the shim had when this node attached.</summary>
-    public IReadOnlyList<ShimCommand> Held => held;
+    public IReadOnlyList<ShimCommand> InheritedCommands => held;
 
     public bool IsDead
     {
@@ -49,30 +49,30 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     /// <summary>Whether a command started by this node is running or a ping is unanswered, so that the shim must stay monitored.</summary>
     public bool IsBusy
     {
-        get { lock (gate) return (lastKey > 0 && running.Count > 0) || answer is not null; }
+        get { lock (gate) return (lastKey > 0 && running.Count > 0) || pendingPing is not null; }
     }
 
     /// <summary>Returns null if the shim has exited or did not respond in time.</summary>
     public async Task<Welcome?> OpenAsync(TimeSpan timeout)
     {
-        new Thread(Read) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
+        new Thread(RunReader) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
         await welcomed.Task.WaitCountedAsync(timeout, clock);
         welcomed.TrySetResult(null);
         return await welcomed.Task;
     }
 
     /// <summary>Returns false if the shim is frozen or dead, or the node has detached.</summary>
-    public Task<bool> RespondsAsync(long stamp)
+    public Task<bool> IsResponsiveAsync(long stamp)
     {
         lock (gate)
         {
             if (isDead || isDetached) return Task.FromResult(false);
-            if (answer is not null) return answer.Task;
-            if (clock.GetElapsedTime(heardAt) < TrustedFor) return Task.FromResult(true);
-            answer = new(TaskCreationOptions.RunContinuationsAsynchronously);
-            if (unanswered > MaxUnansweredBeforeStart) answer.SetResult(false);
+            if (pendingPing is not null) return pendingPing.Task;
+            if (clock.GetElapsedTime(lastFrameAt) < PingSkipWindow) return Task.FromResult(true);
+            pendingPing = new(TaskCreationOptions.RunContinuationsAsynchronously);
+            if (unanswered > MaxUnansweredBeforeStart) pendingPing.SetResult(false);
             channel.Send(new Frame { Ping = stamp });
-            return answer.Task;
+            return pendingPing.Task;
         }
     }
 
@@ -83,7 +83,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         {
             if (isDead || isDetached) return null;
             start.Held.Key = ++lastKey;
-            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output) { Began = run.Began };
+            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output) { OnProcessStarted = run.OnProcessStarted };
             channel.Send(new Frame { Start = start });
             return command;
         }
@@ -97,9 +97,9 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         int count;
         lock (gate)
         {
-            if ((running.Count == 0 && answer is null) || isDetached) return;
+            if ((running.Count == 0 && pendingPing is null) || isDetached) return;
             count = ++unanswered;
-            if (count > MaxUnansweredBeforeStart) answer?.TrySetResult(false);
+            if (count > MaxUnansweredBeforeStart) pendingPing?.TrySetResult(false);
         }
 
         if (count > MaxUnanswered) killShim();
@@ -112,22 +112,22 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         lock (gate)
         {
             isDetached = true;
-            Answer(false);
+            CompletePing(false);
         }
 
         channel.Close();
         return channel.Flushed;
     }
 
-    private void Read()
+    private void RunReader()
     {
         while (channel.Receive() is { } frame)
         {
             lock (gate)
             {
-                (unanswered, heardAt) = (0, clock.GetTimestamp());
-                Answer(true);
-                if (!isDetached) Take(frame);
+                (unanswered, lastFrameAt) = (0, clock.GetTimestamp());
+                CompletePing(true);
+                if (!isDetached) HandleFrame(frame);
             }
         }
 
@@ -136,7 +136,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         lock (gate)
         {
             isDead = true;
-            Answer(false);
+            CompletePing(false);
             abandoned = isDetached ? [] : [.. running.Values];
             if (!isDetached) running.Clear();
         }
@@ -148,13 +148,13 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         Kill(abandoned);
     }
 
-    private void Answer(bool responds)
+    private void CompletePing(bool responds)
     {
-        answer?.TrySetResult(responds);
-        answer = null;
+        pendingPing?.TrySetResult(responds);
+        pendingPing = null;
     }
 
-    private void Take(Frame frame)
+    private void HandleFrame(Frame frame)
     {
         switch (frame.KindCase)
         {
@@ -163,20 +163,20 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                 break;
             case Frame.KindOneofCase.Welcome:
                 Owner = new Incarnation(frame.Welcome.Owner);
-                Listens &= frame.Welcome.WhyNoSocket.Length == 0;
+                IsListening &= frame.Welcome.WhyNoSocket.Length == 0;
                 welcomed.TrySetResult(frame.Welcome);
                 break;
-            case Frame.KindOneofCase.Began: running.GetValueOrDefault(frame.Began.Key)?.Begin(new(frame.Began.Pid, frame.Began.Started)); break;
+            case Frame.KindOneofCase.Began: running.GetValueOrDefault(frame.Began.Key)?.SetStarted(new(frame.Began.Pid, frame.Began.Started)); break;
             case Frame.KindOneofCase.Output: running.GetValueOrDefault(frame.Output.Key)?.Output.Replicate(frame.Output.Offset, frame.Output.Bytes.Span); break;
             case Frame.KindOneofCase.Ended when running.Remove(frame.Ended.Key, out var command):
-                command.End(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());
+                command.SetResult(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());
                 break;
         }
     }
 
     private void Kill(List<ShimCommand> abandoned)
     {
-        var unreported = new UnnotedWork();
+        var unreported = new UnrecordedProcessFinder();
         foreach (var command in abandoned)
         {
             var reason = $"killed because the shim of node {node} ended while it ran";
@@ -184,7 +184,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
             {
                 if ((command.Process ?? unreported.Find(command.Id)) is not { } process)
                     reason = $"the shim of node {node} ended before it confirmed the start; the command may not have run";
-                else if (Session.HasRemains(process, Unix.Current))
+                else if (Session.HasSurvivors(process, Unix.Current))
                     Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
             }
             catch (IOException fault)
@@ -192,7 +192,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
                 reason = $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
             }
 
-            command.End(new RunEnd(Outcome.Lost, null, reason) { Files = [] }, null);
+            command.SetResult(new RunEnd(Outcome.Lost, null, reason) { Files = [] }, null);
         }
     }
 }

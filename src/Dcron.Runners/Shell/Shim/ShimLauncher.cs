@@ -9,7 +9,7 @@ namespace Dcron.Runners.Shell.Shim;
 internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn, Action<string> died)
 {
     // The node's runtime settings favor throughput. A shim needs little CPU, and several may run at once.
-    private static readonly Dictionary<string, string> SmallRuntime = new(StringComparer.Ordinal)
+    private static readonly Dictionary<string, string> LowMemoryRuntimeSettings = new(StringComparer.Ordinal)
     {
         ["DOTNET_gcServer"] = "0",
         ["DOTNET_gcConcurrent"] = "0",
@@ -21,12 +21,12 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     /// <summary>Set during the start if commands should survive a node restart but would not. Otherwise null.</summary>
     public string? Problem { get; private set; }
 
-    private bool Listens => options is { Adopts: true, SocketFolder: not null };
+    private bool ShouldListen => options is { Adopts: true, SocketFolder: not null };
 
     /// <exception cref="CannotStartException"/>
     public async Task<ShimConnection> StartAsync()
     {
-        if (Listens && SystemdService.OfThisProcess() is { } service && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped) return scoped;
+        if (ShouldListen && SystemdService.FindCurrent() is { } service && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped) return scoped;
         return await StartAsync(options.Program, hasScope: false);
     }
 
@@ -34,12 +34,12 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     {
         try
         {
-            return await StartAsync([.. service.InNewScope(withOomPolicy), .. options.Program], hasScope: true);
+            return await StartAsync([.. service.GetScopeCommandPrefix(withOomPolicy), .. options.Program], hasScope: true);
         }
         catch (CannotStartException fault)
         {
             if (withOomPolicy) return await StartInScopeAsync(service, withOomPolicy: false);
-            if (!service.SparesChildren())
+            if (!service.KeepsChildrenOnStop())
                 warn(Problem = $"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}.");
             return null;
         }
@@ -48,22 +48,22 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     private async Task<ShimConnection> StartAsync(IReadOnlyList<string> command, bool hasScope)
     {
         var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
-        foreach (var (name, value) in SmallRuntime) environment[name] = value;
+        foreach (var (name, value) in LowMemoryRuntimeSettings) environment[name] = value;
         // A monitoring agent's output would corrupt the channel.
         environment.Remove("DOTNET_STARTUP_HOOKS");
         var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, SamplesMemory = false };
         var process = ChildProcess.Start(launch);
         var errors = ReadErrorsAsync(process.Output[1]);
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
-        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = Listens ? ChooseSocketFolder() : "", HasScope = hasScope };
+        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = ShouldListen ? ChooseSocketFolder() : "", HasScope = hasScope };
         channel.Send(new Frame { Init = init });
 
-        var connection = new ShimConnection(channel, process.Kill, options.Node, clock) { Pid = process.Pid, HasScope = hasScope, Listens = Listens };
+        var connection = new ShimConnection(channel, process.Kill, options.Node, clock) { Pid = process.Pid, HasScope = hasScope, IsListening = ShouldListen };
         if (await connection.OpenAsync(options.AttachTimeout) is not { } welcome)
         {
             process.Kill();
-            var said = await errors is { Length: > 0 } text ? text : $"it did not respond ({(await process.Exited).Reason})";
-            throw new CannotStartException($"'{command[0]}' failed: {said}");
+            var reason = await errors is { Length: > 0 } text ? text : $"it did not respond ({(await process.Exited).Reason})";
+            throw new CannotStartException($"'{command[0]}' failed: {reason}");
         }
 
         if (welcome.WhyNoSocket.Length > 0)

@@ -17,17 +17,17 @@ public static class ShimProgram
     public const string ProcessName = "dcron-shim";
 
     /// <summary>Starting a process blocks a thread, and many may be due in the same second.</summary>
-    private const int LeastThreads = 16;
+    private const int MinWorkerThreads = 16;
 
     public static ImmutableArray<string> CommandLine => OwnProgram.CommandLine.Add(Verb);
 
     [UnsupportedOSPlatform("windows")]
     public static int Run()
     {
-        if (LibC.isatty(0) == 1) return Refuse();
+        if (LibC.isatty(0) == 1) return RejectDirectInvocation();
         if (OperatingSystem.IsLinux()) LibC.SetThreadName(ProcessName);
         ThreadPool.GetMinThreads(out var threads, out var forInput);
-        ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
+        ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
         LoadLibraries();
 
         var server = new ShimServer(TimeProvider.System, new BootClock());
@@ -40,13 +40,13 @@ public static class ShimProgram
             if (signal == PosixSignal.SIGTERM) server.Terminate();
         }));
         var node = new ShimChannel(Open(0, FileAccess.Read), Open(1, FileAccess.Write), () => LibC.RedirectToNull(1));
-        if (node.Receive()?.Init is not { } init) return Refuse();
+        if (node.Receive()?.Init is not { } init) return RejectDirectInvocation();
         server.Run(init, node);
         GC.KeepAlive(registrations);
         return 0;
     }
 
-    private static int Refuse()
+    private static int RejectDirectInvocation()
     {
         const int usageError = 64;
         Console.Error.WriteLine("dcrond: a shim is started by its node and cannot be run directly. See 'dcrond --help'.");

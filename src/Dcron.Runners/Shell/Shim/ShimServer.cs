@@ -12,16 +12,16 @@ namespace Dcron.Runners.Shell.Shim;
 [UnsupportedOSPlatform("windows")]
 internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 {
-    private static readonly TimeSpan TickEvery = TimeSpan.FromMilliseconds(100);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan TickInterval = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     // A node detaches just before it terminates its shim, but the shim may notice the detach only after the signal.
-    private static readonly TimeSpan DetachesWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan DetachWindow = TimeSpan.FromSeconds(10);
 
     private readonly Lock gate = new();
     private readonly Dictionary<ulong, HeldCommand> held = [];
     private readonly HashSet<HeldCommand> running = [];
-    private readonly HashSet<Task> leftBehind = [];
+    private readonly HashSet<Task> openOutputs = [];
     private readonly ConcurrentDictionary<string, Cgroups> cgroups = [];
     private Init init = new();
     private ShimSocket? address;
@@ -30,7 +30,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private ITimer? tick;
     private bool isTicking;
     private bool isConfirmed;
-    private long heardAt = long.MinValue;
+    private long lastHeartbeatAt = long.MinValue;
     private long terminatedAt;
     private volatile bool isTerminated;
 
@@ -48,15 +48,15 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         Serve(owner, Listen(), isOwner: true);
         while (HoldsCommands())
         {
-            if (Accept() is { } successor) Serve(ShimChannel.Over(successor), "", isOwner: false);
+            if (Accept() is { } successor) Serve(ShimChannel.FromSocket(successor), "", isOwner: false);
         }
 
         listener?.Dispose();
         if (File.Exists(address?.Path)) address.Remove();
         // A daemon that a command left behind would die of SIGPIPE without a reader.
         Task closed;
-        lock (gate) closed = Task.WhenAll(leftBehind);
-        while (!isTerminated && !closed.Wait(LookEvery))
+        lock (gate) closed = Task.WhenAll(openOutputs);
+        while (!isTerminated && !closed.Wait(PollInterval))
         {
         }
     }
@@ -66,7 +66,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     {
         try
         {
-            cgroups[""] = Cgroups.Open(Cgroups.OfThisProcess(), []);
+            cgroups[""] = Cgroups.Open(Cgroups.FindCurrent(), []);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
@@ -80,7 +80,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         if (init.SocketFolder.Length == 0) return "";
         try
         {
-            address = new ShimSocket(init.SocketFolder, ProcessIdentity.Of(Environment.ProcessId) ?? throw new IOException("/proc is not mounted"));
+            address = new ShimSocket(init.SocketFolder, ProcessIdentity.Find(Environment.ProcessId) ?? throw new IOException("/proc is not mounted"));
             listener = address.Listen();
             return "";
         }
@@ -94,21 +94,21 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     {
         if (listener is null)
         {
-            Task.Delay(TickEvery, TimeProvider.System).Wait();
+            Task.Delay(TickInterval, TimeProvider.System).Wait();
             return null;
         }
 
         try
         {
-            if (!listener.Poll(LookEvery, SelectMode.SelectRead)) return null;
+            if (!listener.Poll(PollInterval, SelectMode.SelectRead)) return null;
             var successor = listener.Accept();
-            if (ShimSocket.IsOfOwnUser(successor)) return successor;
+            if (ShimSocket.IsSameUser(successor)) return successor;
             successor.Dispose();
         }
         catch (SocketException)
         {
             // The peer disconnected, or this process is temporarily out of descriptors.
-            Task.Delay(TickEvery, TimeProvider.System).Wait();
+            Task.Delay(TickInterval, TimeProvider.System).Wait();
         }
 
         return null;
@@ -120,7 +120,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         lock (gate)
         {
             if (!isTerminated) return (mayBeAdopted ? held.Count : running.Count) > 0;
-            foreach (var command in running.ToList()) command.Stop.Request(Outcome.Lost, CutOff.Reason(init.Node));
+            foreach (var command in running.ToList()) command.Stop.Request(Outcome.Lost, CutOff.FormatReason(init.Node));
             return running.Count > 0;
         }
     }
@@ -131,37 +131,37 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         {
             // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a scheduler.
             (node, isConfirmed) = (channel, isOwner);
-            foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.Introduce(channel);
+            foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.SendFullState(channel);
             channel.Send(new Frame { Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket } });
         }
 
         while (channel.Receive() is { } frame)
         {
-            lock (gate) Obey(frame, channel);
+            lock (gate) HandleFrame(frame, channel);
         }
 
         lock (gate)
         {
             (node, isConfirmed) = (null, false);
-            if (clock.GetElapsedTime(terminatedAt) > DetachesWithin) isTerminated = false;
+            if (clock.GetElapsedTime(terminatedAt) > DetachWindow) isTerminated = false;
         }
 
         channel.Close();
     }
 
-    private void Obey(Frame frame, ShimChannel from)
+    private void HandleFrame(Frame frame, ShimChannel from)
     {
         switch (frame.KindCase)
         {
             case Frame.KindOneofCase.Start: Start(frame.Start); break;
             case Frame.KindOneofCase.Stop: held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason); break;
             case Frame.KindOneofCase.Kill: held.GetValueOrDefault(frame.Kill)?.Stop.Kill(); break;
-            case Frame.KindOneofCase.Confirm: (isConfirmed, heardAt) = (true, frame.Confirm); break;
+            case Frame.KindOneofCase.Confirm: (isConfirmed, lastHeartbeatAt) = (true, frame.Confirm); break;
             case Frame.KindOneofCase.Forget:
                 foreach (var key in frame.Forget.Keys) held.Remove(key);
                 break;
             case Frame.KindOneofCase.Ping:
-                if (isConfirmed) heardAt = frame.Ping;
+                if (isConfirmed) lastHeartbeatAt = frame.Ping;
                 from.Send(new Frame { Pong = true });
                 break;
         }
@@ -173,29 +173,29 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         held.Add(command.Key, command);
         running.Add(command);
         tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-        if (!isTicking) SetTick();
+        if (!isTicking) ScheduleTick();
         // This process may have been frozen since the order was sent, and the scheduler may have abandoned the attempt.
-        command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
+        command.EnforceFence(lastHeartbeatAt, bootClock.Milliseconds, init.Node);
         // Starting a process blocks its thread, indefinitely on a hung file system.
-        _ = Task.Run(() => AttendAsync(command, start));
+        _ = Task.Run(() => RunCommandAsync(command, start));
     }
 
-    private async Task AttendAsync(HeldCommand command, Start start)
+    private async Task RunCommandAsync(HeldCommand command, Start start)
     {
         try
         {
-            Finish(command, await command.RunAsync(start, CgroupsIn));
+            Finish(command, await command.RunAsync(start, GetCgroups));
         }
         catch (Exception fault)
         {
             // Without a result the node would wait forever.
-            Finish(command, command.GiveUp(fault));
+            Finish(command, command.CreateFallbackResult(fault));
         }
     }
 
-    private void SetTick() => isTicking = running.Count > 0 && tick!.Change(TickEvery, Timeout.InfiniteTimeSpan);
+    private void ScheduleTick() => isTicking = running.Count > 0 && tick!.Change(TickInterval, Timeout.InfiniteTimeSpan);
 
-    private Cgroups CgroupsIn(string folder) => cgroups.GetOrAdd(folder, static its => Cgroups.In(its.Length > 0 ? its : Cgroups.OfThisProcess()));
+    private Cgroups GetCgroups(string folder) => cgroups.GetOrAdd(folder, static its => Cgroups.FromOpenedFolder(its.Length > 0 ? its : Cgroups.FindCurrent()));
 
     private void Finish(HeldCommand command, Ended result)
     {
@@ -206,8 +206,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             if (!command.IsAdoptable) held.Remove(command.Key);
             if (node is not null) command.Report(node);
             if (command.OutputClosed.IsCompleted) return;
-            leftBehind.RemoveWhere(closed => closed.IsCompleted);
-            leftBehind.Add(command.OutputClosed);
+            openOutputs.RemoveWhere(closed => closed.IsCompleted);
+            openOutputs.Add(command.OutputClosed);
         }
     }
 
@@ -221,11 +221,11 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             foreach (var command in running.ToList())
             {
                 command.EnforceTimeout();
-                if (!isConfirmed) command.EnforceFence(heardAt, now, init.Node);
+                if (!isConfirmed) command.EnforceFence(lastHeartbeatAt, now, init.Node);
                 if (command.Result is null && listening is not null) command.Report(listening);
             }
 
-            SetTick();
+            ScheduleTick();
         }
     }
 }

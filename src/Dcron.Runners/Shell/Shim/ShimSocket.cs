@@ -12,13 +12,13 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
     private const string Extension = ".sock";
 
     // sun_path holds 108 bytes on Linux and 104 on macOS.
-    private const int LongestPath = 100;
+    private const int MaxPathBytes = 100;
 
     public string Path => System.IO.Path.Combine(Folder, Name);
 
     private string Name => string.Create(CultureInfo.InvariantCulture, $"{Shim.Pid}-{Shim.Started}{Extension}");
 
-    public static IReadOnlyList<ShimSocket> In(string folder) => !Directory.Exists(folder) ? [] :
+    public static IReadOnlyList<ShimSocket> FindAll(string folder) => !Directory.Exists(folder) ? [] :
     [
         .. from file in Directory.EnumerateFiles(folder, "*" + Extension)
            let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
@@ -27,7 +27,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
     ];
 
     /// <summary>Whether the peer runs as this process's user. Outside Linux, only the directory's mode restricts access.</summary>
-    public static bool IsOfOwnUser(Socket connected) => !OperatingSystem.IsLinux() || PeerCredentials.UserOf(connected) == LibC.geteuid();
+    public static bool IsSameUser(Socket connected) => !OperatingSystem.IsLinux() || PeerCredentials.GetUserId(connected) == LibC.geteuid();
 
     [UnsupportedOSPlatform("windows")]
     public Socket Listen()
@@ -70,7 +70,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
 
     private Socket Open(Action<Socket, UnixDomainSocketEndPoint> use)
     {
-        using var folder = Encoding.UTF8.GetByteCount(Path) > LongestPath && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
+        using var folder = Encoding.UTF8.GetByteCount(Path) > MaxPathBytes && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
         var address = new UnixDomainSocketEndPoint(folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{Name}");
         var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
         try

@@ -104,10 +104,10 @@ internal static class ShimWire
     {
         var proto = new Proto.Launch { Program = launch.Program, WorkingDirectory = launch.WorkingDirectory, MarkStderr = launch.MarkStderr };
         foreach (var argument in launch.Arguments) proto.Arguments.Add(argument);
-        proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Of(launch.Environment));
+        proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Encode(launch.Environment));
         if (launch.Stdin is { } stdin) proto.Stdin = stdin;
         if (launch.RunAsUser is { } account) proto.RunAsUser = account;
-        if (launch.StreamsOf is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
+        if (launch.StreamOwner is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
         if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
         if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
         if (launch.Pam is { } pam) proto.Pam = ToProto(pam);
@@ -120,7 +120,7 @@ internal static class ShimWire
         {
             EncodedEnvironment = proto.Environment.Memory,
             RunAsUser = proto.HasRunAsUser ? proto.RunAsUser : null,
-            StreamsOf = proto.HasStreamsUser ? (proto.StreamsUser, proto.StreamsGroup) : null,
+            StreamOwner = proto.HasStreamsUser ? (proto.StreamsUser, proto.StreamsGroup) : null,
             MemoryLimit = proto.HasMemoryLimit ? proto.MemoryLimit : null,
             OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
             MarkStderr = proto.MarkStderr,

@@ -16,19 +16,19 @@ public sealed class Shims
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
     // A dead shim is replaced immediately, so without this a crash-looping shim would look healthy.
-    private static readonly TimeSpan DeathIsReportedFor = TimeSpan.FromHours(1);
+    private static readonly TimeSpan CrashReportDuration = TimeSpan.FromHours(1);
 
     private readonly Lock gate = new();
     private readonly ShimOptions options;
     private readonly TimeProvider clock;
     private readonly IBootClock bootClock;
     private readonly Action<string> warn;
-    private readonly List<ShimConnection> earlier = [];
+    private readonly List<ShimConnection> previousShims = [];
     private readonly Dictionary<AttemptId, ShimCommand> unsettled = [];
     private readonly List<ShimCommand> settled = [];
     private readonly ITimer pings;
     private List<ShimCommand> adopted = [];
-    private Task<ShimConnection>? own;
+    private Task<ShimConnection>? currentShim;
     private volatile string? problem;
     private volatile Death? lastDeath;
     private bool isDetached;
@@ -36,20 +36,20 @@ public sealed class Shims
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
     {
         (this.options, this.clock, this.bootClock, this.warn) = (options, clock, bootClock, warn);
-        pings = clock.CreateTimer(_ => All().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
+        pings = clock.CreateTimer(_ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
     }
 
     /// <summary>The number of running commands that the node's next process could adopt.</summary>
-    public int Adoptable
+    public int AdoptableCount
     {
         get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
     }
 
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
-    public string? Problem => problem ?? (lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < DeathIsReportedFor ? death.Problem : null);
+    public string? Problem => problem ?? (lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < CrashReportDuration ? death.Problem : null);
 
     /// <summary>The pid of the shim that starts new commands, or null if none is running.</summary>
-    public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
+    public int? OwnPid => Volatile.Read(ref currentShim) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
 
     /// <inheritdoc cref="ShimOptions.Program"/>
     internal ImmutableArray<string> Program => options.Program;
@@ -63,7 +63,7 @@ public sealed class Shims
     /// <summary>Stops the commands of a node that will not return. The node process must already have detached.</summary>
     public static void TerminateAll(string socketFolder)
     {
-        foreach (var socket in ShimSocket.In(socketFolder))
+        foreach (var socket in ShimSocket.FindAll(socketFolder))
         {
             using var connected = socket.Connect();
             if (connected is not null && socket.Shim.IsAlive) _ = LibC.kill(socket.Shim.Pid, LibC.SigTerm);
@@ -74,7 +74,7 @@ public sealed class Shims
     /// <returns>The number of those shims that are still running.</returns>
     public static int ReleaseAll(string socketFolder)
     {
-        var sockets = ShimSocket.In(socketFolder);
+        var sockets = ShimSocket.FindAll(socketFolder);
         foreach (var socket in sockets) File.Delete(socket.Path);
         return sockets.Count(socket => socket.Shim.IsAlive);
     }
@@ -83,22 +83,22 @@ public sealed class Shims
     public async Task OpenAsync()
     {
         string?[] folders = [options.SocketFolder, options.Fallback?.Find()];
-        var attached = await Task.WhenAll(folders.OfType<string>().SelectMany(ShimSocket.In).Select(AttachAsync));
+        var attached = await Task.WhenAll(folders.OfType<string>().SelectMany(ShimSocket.FindAll).Select(AttachAsync));
         lock (gate)
         {
-            earlier.AddRange(attached.OfType<ShimConnection>());
-            foreach (var command in earlier.SelectMany(shim => shim.Held)) unsettled[command.Id] = command;
+            previousShims.AddRange(attached.OfType<ShimConnection>());
+            foreach (var command in previousShims.SelectMany(shim => shim.InheritedCommands)) unsettled[command.Id] = command;
             adopted = [.. unsettled.Values];
         }
 
-        TryGetOwn(out _);
+        TryGetOrStartShim(out _);
     }
 
     /// <summary>Returns the running and ended commands of earlier processes. Later calls return an empty list.</summary>
     public IReadOnlyList<ShimCommand> TakeAdopted() => Interlocked.Exchange(ref adopted, []);
 
     /// <summary>Reports that the scheduler has confirmed the adoption, so the shims need not fence the commands.</summary>
-    public void Confirm() => All().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
+    public void Confirm() => GetConnections().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
     /// <summary>Marks a result as acknowledged by the scheduler and the history. <see cref="ForgetSettled"/> then notifies its shim.</summary>
     public void Settle(AttemptId id)
@@ -117,9 +117,9 @@ public sealed class Shims
             foreach (var ofShim in settled.GroupBy(command => command.Shim))
                 ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
             settled.Clear();
-            foreach (var done in earlier.FindAll(shim => !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)))
+            foreach (var done in previousShims.FindAll(shim => !shim.IsBusy && !unsettled.Values.Any(command => command.Shim == shim)))
             {
-                earlier.Remove(done);
+                previousShims.Remove(done);
                 _ = done.Detach();
             }
         }
@@ -131,48 +131,48 @@ public sealed class Shims
         ForgetSettled();
         pings.Dispose();
         lock (gate) isDetached = true;
-        _ = own?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : Task.CompletedTask, TaskScheduler.Default);
-        return Task.WhenAll(All().ConvertAll(shim => shim.Detach()));
+        _ = currentShim?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : Task.CompletedTask, TaskScheduler.Default);
+        return Task.WhenAll(GetConnections().ConvertAll(shim => shim.Detach()));
     }
 
     /// <exception cref="CannotStartException"/>
     internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
     {
-        if (!TryGetOwn(out var starting)) return new RunEnd(Outcome.Lost, null, CutOff.Reason(run.Node));
-        var responding = RespondingAsync(starting);
+        if (!TryGetOrStartShim(out var starting)) return new RunEnd(Outcome.Lost, null, CutOff.FormatReason(run.Node));
+        var responding = GetResponsiveShimAsync(starting);
         await ((Task)responding).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         if (await responding is not { } shim) return await RunAsync(command, run, stop);
         var start = command.ToProto(shim.HasScope);
-        Describe(start, run, shim.Listens);
+        AddAttemptDetails(start, run, shim.IsListening);
         ShimCommand? started;
         lock (gate)
         {
             started = shim.Start(start, run);
-            if (started is not null && shim.Listens && run.Handover is not null) unsettled[started.Id] = started;
+            if (started is not null && shim.IsListening && run.Handover is not null) unsettled[started.Id] = started;
         }
 
         return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
     }
 
     /// <summary>Returns null if the shim is dead or frozen. A frozen shim gets no orders, because they could not be revoked.</summary>
-    private async Task<ShimConnection?> RespondingAsync(Task<ShimConnection> starting)
+    private async Task<ShimConnection?> GetResponsiveShimAsync(Task<ShimConnection> starting)
     {
         var shim = await starting;
-        if (await shim.RespondsAsync(bootClock.Milliseconds)) return shim;
+        if (await shim.IsResponsiveAsync(bootClock.Milliseconds)) return shim;
         lock (gate)
         {
-            if (own != starting || isDetached || shim.IsDead) return null;
+            if (currentShim != starting || isDetached || shim.IsDead) return null;
             // It may only be slow, so its commands get more time.
-            earlier.Add(shim);
-            own = null;
+            previousShims.Add(shim);
+            currentShim = null;
         }
 
         warn($"The shim (process {shim.Pid}) does not respond. New commands start in a new shim. Unless it recovers, it is killed with its commands.");
         return null;
     }
 
-    private void Describe(Start start, Run run, bool isAdoptable)
+    private void AddAttemptDetails(Start start, Run run, bool isAdoptable)
     {
         start.Stamp = bootClock.Milliseconds;
         start.Held = new Held { OutputLimit = run.Output.Capacity };
@@ -185,21 +185,21 @@ public sealed class Shims
     }
 
     /// <summary>Starts a shim if there is none. Returns false if the node has detached.</summary>
-    private bool TryGetOwn([NotNullWhen(true)] out Task<ShimConnection>? shim)
+    private bool TryGetOrStartShim([NotNullWhen(true)] out Task<ShimConnection>? shim)
     {
         lock (gate)
         {
-            if (!isDetached && own is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) own = Task.Run(StartOwnAsync);
-            shim = own;
+            if (!isDetached && currentShim is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) currentShim = Task.Run(StartShimAsync);
+            shim = currentShim;
             return !isDetached && shim is not null;
         }
     }
 
-    private async Task<ShimConnection> StartOwnAsync()
+    private async Task<ShimConnection> StartShimAsync()
     {
         try
         {
-            var launcher = new ShimLauncher(options, clock, warn, NoteDeath);
+            var launcher = new ShimLauncher(options, clock, warn, RecordCrash);
             var shim = await launcher.StartAsync();
             problem = launcher.Problem;
             return shim;
@@ -211,7 +211,7 @@ public sealed class Shims
         }
     }
 
-    private void NoteDeath(string cause) => lastDeath = new Death(
+    private void RecordCrash(string cause) => lastDeath = new Death(
         clock.GetTimestamp(),
         $"The shim died at {Instants.Text(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
         + "Check the node's log, and the kernel's log for an out-of-memory kill.");
@@ -221,7 +221,7 @@ public sealed class Shims
         try
         {
             if (socket.Connect() is not { } connected) return null;
-            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node, clock) { Pid = socket.Shim.Pid, Listens = true };
+            var shim = new ShimConnection(ShimChannel.FromSocket(connected), KillShim, options.Node, clock) { Pid = socket.Shim.Pid, IsListening = true };
             if (await shim.OpenAsync(options.AttachTimeout) is not null) return shim;
             if (shim.IsDead) return null;
             warn($"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost.");
@@ -242,9 +242,9 @@ public sealed class Shims
         }
     }
 
-    private List<ShimConnection> All()
+    private List<ShimConnection> GetConnections()
     {
-        lock (gate) return own is { IsCompletedSuccessfully: true } ? [.. earlier, own.Result] : [.. earlier];
+        lock (gate) return currentShim is { IsCompletedSuccessfully: true } ? [.. previousShims, currentShim.Result] : [.. previousShims];
     }
 
     private sealed record Death(long Timestamp, string Problem);

@@ -8,16 +8,16 @@ namespace Dcron.Runners.Shell.Windows;
 /// <summary>The Windows equivalent of a Unix session: a process and all its descendants, including orphans that a tree walk would miss. Disposing it kills nothing.</summary>
 public sealed class JobObject(SafeHandle handle) : IDisposable
 {
-    public const int Killed = -1;
+    public const int KilledExitCode = -1;
 
     private const uint MayQuery = 0x4, MayTerminate = 0x8;
     private const nint ThisProcess = -1;
 
     /// <param name="process">Must be suspended, so that it has no children yet.</param>
     /// <exception cref="Win32Exception"/>
-    public static JobObject Around(SafeHandle process, int pid)
+    public static JobObject CreateForProcess(SafeHandle process, int pid)
     {
-        var job = Kernel32.CreateJobObjectW(0, ProcessIdentity.Of(pid) is { } first ? NameOf(first) : null);
+        var job = Kernel32.CreateJobObjectW(0, ProcessIdentity.Find(pid) is { } first ? NameOf(first) : null);
         try
         {
             if (job.IsInvalid) throw new Win32Exception();
@@ -37,7 +37,7 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
     public static void KillOrphan(ProcessIdentity first)
     {
         using var job = Kernel32.OpenJobObjectW(MayTerminate, inherit: 0, NameOf(first));
-        if (!job.IsInvalid && Kernel32.TerminateJobObject(job, Killed) != 0) return;
+        if (!job.IsInvalid && Kernel32.TerminateJobObject(job, KilledExitCode) != 0) return;
         try
         {
             // It was started by an older release or in another logon session. Verify its identity, because Windows reuses pids quickly.
@@ -50,7 +50,7 @@ public sealed class JobObject(SafeHandle handle) : IDisposable
         }
     }
 
-    public void Kill() => _ = Kernel32.TerminateJobObject(handle, Killed);
+    public void Kill() => _ = Kernel32.TerminateJobObject(handle, KilledExitCode);
 
     public void Dispose() => handle.Dispose();
 

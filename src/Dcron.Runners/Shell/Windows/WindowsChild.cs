@@ -81,7 +81,7 @@ internal sealed class WindowsChild : ChildProcess
     {
         const uint suspended = 0x4, unicodeEnvironment = 0x400, withAttributes = 0x80000, noWindow = 0x08000000;
         const int useStreams = 0x100, handleList = 0x20002, words = 32;
-        var (program, line) = WindowsCommand.LineOf(launch);
+        var (program, line) = WindowsCommand.BuildCommandLine(launch);
         var environment = string.Concat(launch.Environment.OrderBy(e => e.Key, StringComparer.OrdinalIgnoreCase).Select(e => $"{e.Key}={e.Value}\0"));
         var attributes = stackalloc nint[words];
         nint size = words * sizeof(nint);
@@ -112,12 +112,12 @@ internal sealed class WindowsChild : ChildProcess
         JobObject? job = null;
         try
         {
-            job = JobObject.Around(process.SafeWaitHandle, started.Pid);
+            job = JobObject.CreateForProcess(process.SafeWaitHandle, started.Pid);
             return Kernel32.ResumeThread(thread) < 0 ? throw new Win32Exception() : new WindowsChild(process, started.Pid, job, output, input);
         }
         catch (Win32Exception)
         {
-            _ = Kernel32.TerminateProcess(process.SafeWaitHandle, JobObject.Killed);
+            _ = Kernel32.TerminateProcess(process.SafeWaitHandle, JobObject.KilledExitCode);
             job?.Dispose();
             process.Dispose();
             throw;

@@ -24,7 +24,7 @@ internal static class WindowsCommand
 
     /// <summary>Returns the verbatim arguments for the shell, or null if it takes <c>-c</c> like a Unix shell.</summary>
     /// <exception cref="CannotStartException">The shell would not run the command as specified.</exception>
-    public static string? RawArgumentsOf(string shell, string command, bool hasArguments, string node)
+    public static string? GetRawShellArguments(string shell, string command, bool hasArguments, string node)
     {
         var name = Path.GetFileNameWithoutExtension(shell).ToLowerInvariant();
         // PowerShell would run the arguments as part of the command.
@@ -41,7 +41,7 @@ internal static class WindowsCommand
 
     /// <summary>The file to start, and its whole command line.</summary>
     /// <exception cref="CannotStartException"/>
-    public static (string Program, string Line) LineOf(Launch launch)
+    public static (string Program, string Line) BuildCommandLine(Launch launch)
     {
         if (Path.GetExtension(launch.Program).ToLowerInvariant() is ".bat" or ".cmd")
         {

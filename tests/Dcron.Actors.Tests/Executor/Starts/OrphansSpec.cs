@@ -15,15 +15,15 @@ public sealed class OrphansSpec
     [Fact]
     public async Task Kills_an_orphan_and_its_children_in_other_process_groups()
     {
-        using var work = Leader("trap '' TERM; set -m; sleep 1000 & echo $!; wait");
+        using var work = StartSessionLeader("trap '' TERM; set -m; sleep 1000 & echo $!; wait");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
-        using var orphans = new Orphans(OrphanPolicy.Kill, new Hurried(), ended.SetResult);
+        using var orphans = new Orphans(OrphanPolicy.Kill, new FastClock(), ended.SetResult);
 
-        Assert.Null(orphans.Take(Attempt(ProcessIdentity.Of(work.Id))));
+        Assert.Null(orphans.Watch(Attempt(ProcessIdentity.Find(work.Id))));
 
         Assert.Contains("was ended", (await ended.Task.WaitAsync(Patience, TimeProvider.System)).Reason);
-        Assert.Null(ProcessIdentity.Of(work.Id));
-        Assert.Null(ProcessIdentity.Of(child));
+        Assert.Null(ProcessIdentity.Find(work.Id));
+        Assert.Null(ProcessIdentity.Find(child));
     }
 
     // The session leader dies of a broken pipe when the node dies, but its children keep running.
@@ -31,18 +31,18 @@ public sealed class OrphansSpec
     public async Task Kills_the_remaining_children_of_an_exited_session_leader()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere nobody knows what belongs to it");
-        using var work = Leader("sleep 1000 & echo $!; read line");
+        using var work = StartSessionLeader("sleep 1000 & echo $!; read line");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
-        var identity = ProcessIdentity.Of(work.Id);
+        var identity = ProcessIdentity.Find(work.Id);
         await work.StandardInput.WriteLineAsync("go");
         await work.WaitForExitAsync();
-        Assert.NotNull(ProcessIdentity.Of(child));
-        using var orphans = new Orphans(OrphanPolicy.Kill, new Hurried(), ended.SetResult);
+        Assert.NotNull(ProcessIdentity.Find(child));
+        using var orphans = new Orphans(OrphanPolicy.Kill, new FastClock(), ended.SetResult);
 
-        Assert.Null(orphans.Take(Attempt(identity)));
+        Assert.Null(orphans.Watch(Attempt(identity)));
 
         await ended.Task.WaitAsync(Patience, TimeProvider.System);
-        Assert.Null(ProcessIdentity.Of(child));
+        Assert.Null(ProcessIdentity.Find(child));
     }
 
     // The node died after starting the process but before recording its PID.
@@ -51,26 +51,26 @@ public sealed class OrphansSpec
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "elsewhere a process does not show its environment");
         var attempt = Attempt(null) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of("unnoted"), DateTimeOffset.UnixEpoch), "n1", 3) };
-        using var work = Leader("echo; sleep 1000", new() { ["DCRON_EXECUTION_ID"] = "unnoted.19700101T000000Z", ["DCRON_NODE"] = "n1", ["DCRON_ATTEMPT"] = "3" });
+        using var work = StartSessionLeader("echo; sleep 1000", new() { ["DCRON_EXECUTION_ID"] = "unnoted.19700101T000000Z", ["DCRON_NODE"] = "n1", ["DCRON_ATTEMPT"] = "3" });
         await work.StandardOutput.ReadLineAsync();
         using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult);
 
-        Assert.NotNull(orphans.Take(attempt with { Id = attempt.Id with { Number = 2 } }));
-        Assert.Null(orphans.Take(attempt));
+        Assert.NotNull(orphans.Watch(attempt with { Id = attempt.Id with { Number = 2 } }));
+        Assert.Null(orphans.Watch(attempt));
 
         await ended.Task.WaitAsync(Patience, TimeProvider.System);
-        Assert.Null(ProcessIdentity.Of(work.Id));
+        Assert.Null(ProcessIdentity.Find(work.Id));
     }
 
     [Fact]
     public async Task The_wait_policy_lets_an_orphan_finish()
     {
-        using var work = Leader("echo begun; read line");
+        using var work = StartSessionLeader("echo begun; read line");
         // By now the process is a session leader, so signals to the session reach it.
         Assert.Equal("begun", await work.StandardOutput.ReadLineAsync());
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
 
-        orphans.Take(Attempt(ProcessIdentity.Of(work.Id)));
+        orphans.Watch(Attempt(ProcessIdentity.Find(work.Id)));
         Assert.False(ended.Task.IsCompleted);
         await work.StandardInput.WriteLineAsync("go");
 
@@ -81,15 +81,15 @@ public sealed class OrphansSpec
     [Fact]
     public async Task Waits_only_for_the_session_leader()
     {
-        using var work = Leader("sleep 1000 & echo $!; read line");
+        using var work = StartSessionLeader("sleep 1000 & echo $!; read line");
         var child = int.Parse((await work.StandardOutput.ReadLineAsync())!);
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
 
-        Assert.Null(orphans.Take(Attempt(ProcessIdentity.Of(work.Id))));
+        Assert.Null(orphans.Watch(Attempt(ProcessIdentity.Find(work.Id))));
         await work.StandardInput.WriteLineAsync("go");
 
         await ended.Task.WaitAsync(Patience, TimeProvider.System);
-        Assert.NotNull(ProcessIdentity.Of(child));
+        Assert.NotNull(ProcessIdentity.Find(child));
         using var background = Process.GetProcessById(child);
         background.Kill();
     }
@@ -97,11 +97,11 @@ public sealed class OrphansSpec
     [Fact]
     public async Task Killing_the_attempt_terminates_the_orphan_despite_the_wait_policy()
     {
-        using var work = Leader("echo begun; read line");
+        using var work = StartSessionLeader("echo begun; read line");
         // By now the process is a session leader, so signals to the session reach it.
         Assert.Equal("begun", await work.StandardOutput.ReadLineAsync());
         using var orphans = new Orphans(OrphanPolicy.Wait, TimeProvider.System, ended.SetResult);
-        orphans.Take(Attempt(ProcessIdentity.Of(work.Id)));
+        orphans.Watch(Attempt(ProcessIdentity.Find(work.Id)));
 
         orphans.End(Attempt(null).Id);
 
@@ -113,12 +113,12 @@ public sealed class OrphansSpec
     {
         using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult);
 
-        Assert.NotNull(orphans.Take(Attempt(null)));
-        Assert.NotNull(orphans.Take(Attempt(new ProcessIdentity(Environment.ProcessId, 1)) with { Id = Attempt(null).Id with { Number = 2 } }));
+        Assert.NotNull(orphans.Watch(Attempt(null)));
+        Assert.NotNull(orphans.Watch(Attempt(new ProcessIdentity(Environment.ProcessId, 1)) with { Id = Attempt(null).Id with { Number = 2 } }));
     }
 
     // Like all shell work, the script runs in its own session.
-    private static Process Leader(string script, Dictionary<string, string>? environment = null)
+    private static Process StartSessionLeader(string script, Dictionary<string, string>? environment = null)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Unix sessions and the setsid program of Linux");
         var start = new ProcessStartInfo("/usr/bin/setsid", ["sh", "-c", script])
@@ -133,7 +133,7 @@ public sealed class OrphansSpec
         new(new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), DateTimeOffset.UnixEpoch), "n1", 1), DateTimeOffset.UnixEpoch, Trigger.Schedule, 1, HistoryPolicy.Default) { Process = process };
 
     /// <summary>Its wall time runs a hundred times as fast as its timers.</summary>
-    private sealed class Hurried : TimeProvider
+    private sealed class FastClock : TimeProvider
     {
         private readonly DateTimeOffset began = System.GetUtcNow();
 

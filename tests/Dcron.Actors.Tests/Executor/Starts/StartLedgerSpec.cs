@@ -18,29 +18,29 @@ public sealed class StartLedgerSpec : IDisposable
     private static readonly Incarnation First = new(-7);
     private static readonly Incarnation Second = new(8);
 
-    private readonly string folder = Directory.CreateTempSubdirectory("dcron-starts").FullName;
+    private readonly string directory = Directory.CreateTempSubdirectory("dcron-starts").FullName;
     private readonly List<StartLedger> successors = [];
 
-    private string File => Path.Combine(folder, "n1.starts");
+    private string LedgerPath => Path.Combine(directory, "n1.starts");
 
     public void Dispose()
     {
         // Windows cannot delete an open file.
         foreach (var ledger in successors) ledger.Dispose();
-        Directory.Delete(folder, recursive: true);
+        Directory.Delete(directory, recursive: true);
     }
 
     [Fact]
     public void The_next_process_recovers_unsettled_starts_and_results()
     {
         using var ledger = Open(First);
-        ledger.Starting([Due("a"), Due("b"), Due("c")]);
-        ledger.Ended(Attempt("b").Id, Result);
-        ledger.Ended(Attempt("c").Id, Result);
-        ledger.Settled(Attempt("c").Id);
+        ledger.TryRecordStarts([CreateDueStart("a"), CreateDueStart("b"), CreateDueStart("c")]);
+        ledger.RecordResult(Attempt("b").Id, Result);
+        ledger.RecordResult(Attempt("c").Id, Result);
+        ledger.RecordSettled(Attempt("c").Id);
         ledger.Flush();
 
-        using var next = AfterACrash();
+        using var next = OpenAfterSimulatedCrash();
 
         Assert.Equal([First], next.Predecessors);
         Assert.Equal([Attempt("a"), Attempt("b") with { Result = Result }], next.Unsettled);
@@ -62,10 +62,10 @@ public sealed class StartLedgerSpec : IDisposable
         var program = OperatingSystem.IsWindows() ? "cmd.exe" : "cat";
         using var work = Process.Start(new ProcessStartInfo(program) { UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true })!;
         using var ledger = Open(First);
-        ledger.Starting([Due("a")]);
-        ledger.Began(Attempt("a").Id, work.Id);
+        ledger.TryRecordStarts([CreateDueStart("a")]);
+        ledger.RecordProcess(Attempt("a").Id, work.Id);
 
-        var process = Assert.Single(AfterACrash().Unsettled).Process;
+        var process = Assert.Single(OpenAfterSimulatedCrash().Unsettled).Process;
         Assert.True(process!.Value.IsAlive);
         work.Kill();
         work.WaitForExit();
@@ -76,16 +76,16 @@ public sealed class StartLedgerSpec : IDisposable
     [Fact]
     public void Ignores_a_partially_written_start_record()
     {
-        using (var ledger = Open(First)) ledger.Starting([Due("a")]);
-        System.IO.File.AppendAllText(File, "S\tb.20261124T120000Z/n1/1\t17");
+        using (var ledger = Open(First)) ledger.TryRecordStarts([CreateDueStart("a")]);
+        System.IO.File.AppendAllText(LedgerPath, "S\tb.20261124T120000Z/n1/1\t17");
 
-        Assert.Equal([Attempt("a")], Reopened().Unsettled);
+        Assert.Equal([Attempt("a")], OpenAsSuccessor().Unsettled);
     }
 
     [Fact]
     public void Discards_records_from_an_earlier_boot()
     {
-        using (var ledger = Open(First)) ledger.Starting([Due("a")]);
+        using (var ledger = Open(First)) ledger.TryRecordStarts([CreateDueStart("a")]);
         using (var ledger = Open(Second, boot: "another")) Assert.Empty(ledger.Predecessors);
 
         using var third = Open(new Incarnation(9), boot: "another");
@@ -100,15 +100,15 @@ public sealed class StartLedgerSpec : IDisposable
     [InlineData("N\t7\tboot\nS\ta.20261124T120000Z/n1/1\tnoon\t1\t1\t1\t-\n")]
     public void Starts_empty_if_the_file_is_corrupt(string text)
     {
-        System.IO.File.WriteAllText(File, text);
+        System.IO.File.WriteAllText(LedgerPath, text);
 
         using var ledger = Open(First);
 
         Assert.Empty(ledger.Predecessors);
         Assert.Empty(ledger.Unsettled);
-        ledger.Starting([Due("a")]);
+        ledger.TryRecordStarts([CreateDueStart("a")]);
         ledger.Dispose();
-        Assert.Single(Reopened().Unsettled);
+        Assert.Single(OpenAsSuccessor().Unsettled);
     }
 
     [Fact]
@@ -116,8 +116,8 @@ public sealed class StartLedgerSpec : IDisposable
     {
         using var ledger = Open(First);
 
-        var e = Assert.Throws<StartsUnusableException>(() => Open(Second));
-        Assert.Contains(File, e.Message);
+        var e = Assert.Throws<StartLedgerException>(() => Open(Second));
+        Assert.Contains(LedgerPath, e.Message);
         Assert.Contains("already running", e.Message);
     }
 
@@ -127,70 +127,70 @@ public sealed class StartLedgerSpec : IDisposable
         using var ledger = Open(First);
         for (var i = 0; i < 40_000; i++)
         {
-            ledger.Starting([Due($"a{i}")]);
-            if (i < 39_990) ledger.Settled(Attempt($"a{i}").Id);
+            ledger.TryRecordStarts([CreateDueStart($"a{i}")]);
+            if (i < 39_990) ledger.RecordSettled(Attempt($"a{i}").Id);
             if (i % 1000 == 0) ledger.Flush();
         }
 
         ledger.Flush();
         ledger.Dispose();
 
-        Assert.InRange(new FileInfo(File).Length, 1, 4_000_000);
-        Assert.Equal(10, Reopened().Unsettled.Length);
+        Assert.InRange(new FileInfo(LedgerPath).Length, 1, 4_000_000);
+        Assert.Equal(10, OpenAsSuccessor().Unsettled.Length);
     }
 
     [Fact]
     public void Deletes_an_unwritable_file_so_that_no_successor_trusts_it()
     {
         var disk = new MemoryStream();
-        using var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, _ => disk);
-        ledger.Starting([Due("a")]);
+        using var ledger = StartLedger.Open(LedgerPath, First, "boot", NoLogger.Instance, _ => disk);
+        ledger.TryRecordStarts([CreateDueStart("a")]);
         disk.Dispose();
 
-        ledger.Starting([Due("b")]);
+        ledger.TryRecordStarts([CreateDueStart("b")]);
 
         Assert.True(ledger.MayStart);
-        Assert.False(System.IO.File.Exists(File));
+        Assert.False(System.IO.File.Exists(LedgerPath));
         ledger.Dispose();
-        Assert.Empty(Reopened().Predecessors);
+        Assert.Empty(OpenAsSuccessor().Predecessors);
     }
 
     [Fact]
     public void Blocks_starts_if_the_file_can_be_neither_written_nor_deleted()
     {
         var disk = new MemoryStream();
-        using var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, _ => disk);
-        Assert.True(ledger.Starting([Due("a")]));
+        using var ledger = StartLedger.Open(LedgerPath, First, "boot", NoLogger.Instance, _ => disk);
+        Assert.True(ledger.TryRecordStarts([CreateDueStart("a")]));
         disk.Dispose();
-        System.IO.File.Delete(File);
-        Directory.CreateDirectory(File);
+        System.IO.File.Delete(LedgerPath);
+        Directory.CreateDirectory(LedgerPath);
 
-        Assert.False(ledger.Starting([Due("b")]));
+        Assert.False(ledger.TryRecordStarts([CreateDueStart("b")]));
         Assert.False(ledger.MayStart);
-        Assert.False(ledger.Starting([Due("c")]));
+        Assert.False(ledger.TryRecordStarts([CreateDueStart("c")]));
     }
 
     [Fact]
     public void Moves_all_starts_to_the_fallback_until_the_disk_is_repaired()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
-        var (disk, fallback) = (new MemoryStream(), new FallbackFolder(folder) { Parent = folder });
-        using (var ledger = StartLedger.Open(File, First, "boot", NoLogger.Instance, to => to == File ? disk : new FileStream(to, FileMode.Append), fallback))
+        var (disk, fallback) = (new MemoryStream(), new FallbackFolder(directory) { Parent = directory });
+        using (var ledger = StartLedger.Open(LedgerPath, First, "boot", NoLogger.Instance, to => to == LedgerPath ? disk : new FileStream(to, FileMode.Append), fallback))
         {
-            ledger.Starting([Due("a")]);
+            ledger.TryRecordStarts([CreateDueStart("a")]);
             disk.Dispose();
-            Directory.CreateDirectory(File + ".new");
+            Directory.CreateDirectory(LedgerPath + ".new");
 
-            Assert.True(ledger.Starting([Due("b")]));
-            Assert.True(ledger.Starting([Due("c")]));
+            Assert.True(ledger.TryRecordStarts([CreateDueStart("b")]));
+            Assert.True(ledger.TryRecordStarts([CreateDueStart("c")]));
             ledger.Flush();
-            Assert.False(System.IO.File.Exists(File));
+            Assert.False(System.IO.File.Exists(LedgerPath));
         }
 
-        Directory.Delete(File + ".new");
-        StartLedger.Open(File, new Incarnation(9), "boot", NoLogger.Instance, fallback: fallback).Dispose();
+        Directory.Delete(LedgerPath + ".new");
+        StartLedger.Open(LedgerPath, new Incarnation(9), "boot", NoLogger.Instance, fallback: fallback).Dispose();
 
-        using var next = Reopened();
+        using var next = OpenAsSuccessor();
         Assert.Equal([First, new Incarnation(9)], next.Predecessors);
         Assert.Equal([Attempt("a"), Attempt("b"), Attempt("c")], next.Unsettled);
         Assert.Empty(Directory.GetFiles(fallback.Open()));
@@ -200,9 +200,9 @@ public sealed class StartLedgerSpec : IDisposable
     public void Keeps_nothing_without_a_file()
     {
         using var ledger = StartLedger.Open(null, First, "boot", NoLogger.Instance);
-        ledger.Starting([Due("a")]);
-        ledger.Ended(Attempt("a").Id, Result);
-        ledger.Settled(Attempt("a").Id);
+        ledger.TryRecordStarts([CreateDueStart("a")]);
+        ledger.RecordResult(Attempt("a").Id, Result);
+        ledger.RecordSettled(Attempt("a").Id);
         ledger.Flush();
 
         Assert.True(ledger.MayStart);
@@ -214,22 +214,22 @@ public sealed class StartLedgerSpec : IDisposable
     private static StartedAttempt Attempt(string job) =>
         new(new AttemptId(new ExecutionId(JobId.Of(job), Noon, job == "b" ? "m1" : ""), "n1", 2), Noon, Trigger.CatchUp, 4, new HistoryPolicy(10, TimeSpan.FromDays(2)));
 
-    private static DueStart Due(string job) =>
-        new(new ArmedAttempt(Attempt(job).Id, Noon, Attempt(job).Trigger, Attempt(job).Revision, new NoopWork(), null, TimeSpan.Zero, Attempt(job).Keep), Noon);
+    private static DueStart CreateDueStart(string job) =>
+        new(new ArmedAttempt(Attempt(job).Id, Noon, Attempt(job).Trigger, Attempt(job).Revision, new NoopWork(), null, TimeSpan.Zero, Attempt(job).Retention), Noon);
 
-    private StartLedger Open(Incarnation self, string boot = "boot") => StartLedger.Open(File, self, boot, NoLogger.Instance);
+    private StartLedger Open(Incarnation self, string boot = "boot") => StartLedger.Open(LedgerPath, self, boot, NoLogger.Instance);
 
-    private StartLedger Reopened()
+    private StartLedger OpenAsSuccessor()
     {
         successors.Add(Open(Second));
         return successors[^1];
     }
 
     // A copy has the content that a crash would leave behind, without the lock.
-    private StartLedger AfterACrash()
+    private StartLedger OpenAfterSimulatedCrash()
     {
-        System.IO.File.Copy(File, File + ".left");
-        successors.Add(StartLedger.Open(File + ".left", Second, "boot", NoLogger.Instance));
+        System.IO.File.Copy(LedgerPath, LedgerPath + ".left");
+        successors.Add(StartLedger.Open(LedgerPath + ".left", Second, "boot", NoLogger.Instance));
         return successors[^1];
     }
 }

@@ -17,28 +17,28 @@ public sealed class AccidentMatrixSpec
     private const string Mode = "insecure mode", Typo = "bad minute", SetBack = "clock was set back", Hung = "has not finished";
     private const string NoStart = "has not reported a start", NoNode = "no eligible node", Gone = "unreachable for", NoRecord = "neither started nor skipped";
 
-    private static readonly Line Plain = new("plain", "*/5 * * * * *") { Overlap = OverlapPolicy.Skip };
-    private static readonly Line Once = Plain with { Name = "once", IsOnce = true };
-    private static readonly JobId[] Columns = [JobId.Of("cluster"), Plain.IdOn("a"), Once.IdOn("a")];
+    private static readonly Line PerNodeLine = new("plain", "*/5 * * * * *") { Overlap = OverlapPolicy.Skip };
+    private static readonly Line OnceLine = PerNodeLine with { Name = "once", IsOnce = true };
+    private static readonly JobId[] JobIds = [JobId.Of("cluster"), PerNodeLine.IdOn("a"), OnceLine.IdOn("a")];
 
-    private static readonly Dictionary<string, Accident> Accidents = new()
+    private static readonly Dictionary<string, FaultCase> Faults = new()
     {
         ["none"] = new(_ => { }, Ran, Ran, Ran),
-        ["wrong file mode"] = new(a => Break(a, Mode), Ran, Mode, Mode) { Advice = "Correct the crontab", Remedy = a => Break(a, null) },
-        ["typo, then a restart"] = new(a => Restart(Break(a, Typo)), Ran, Typo, Typo) { Advice = "Correct the crontab", Remedy = a => Break(a, null) },
-        ["clock a day ahead"] = new(a => WrongClock(a, TimeSpan.FromDays(1)), SetBack, SetBack, SetBack) { Advice = "reset-clock", Remedy = ResetClock },
-        ["clock an hour ahead, then a restart"] = new(a => Restart(WrongClock(a, TimeSpan.FromHours(1))), SetBack, SetBack, SetBack)
+        ["wrong file mode"] = new(a => SetCrontabError(a, Mode), Ran, Mode, Mode) { Advice = "Correct the crontab", Remedy = a => SetCrontabError(a, null) },
+        ["typo, then a restart"] = new(a => Restart(SetCrontabError(a, Typo)), Ran, Typo, Typo) { Advice = "Correct the crontab", Remedy = a => SetCrontabError(a, null) },
+        ["clock a day ahead"] = new(a => RunWithClockAhead(a, TimeSpan.FromDays(1)), SetBack, SetBack, SetBack) { Advice = "reset-clock", Remedy = ResetClock },
+        ["clock an hour ahead, then a restart"] = new(a => Restart(RunWithClockAhead(a, TimeSpan.FromHours(1))), SetBack, SetBack, SetBack)
         {
             Advice = "reset-clock",
             Remedy = ResetClock,
         },
         ["slots taken by a hung line"] = new(FillSlots, Ran, "slots-full", Ran) { Advice = "dcron doctor", Remedy = KillAll },
-        ["commands hang"] = new(a => a.EveryCommand = "hang", Hung, Hung, Hung) { Advice = "dcron job kill", Remedy = KillAll },
-        ["commands fail"] = new(a => a.EveryCommand = "fail", "failed", "failed", "failed") { Advice = "the cause", Remedy = a => a.EveryCommand = null },
-        ["one start is dropped"] = new(a => a.DropsNextStart.UnionWith(Columns), NoStart, NoStart, NoStart) { Advice = "restart", Remedy = a => Restart(a) },
+        ["commands hang"] = new(a => a.CommandOverride = "hang", Hung, Hung, Hung) { Advice = "dcron job kill", Remedy = KillAll },
+        ["commands fail"] = new(a => a.CommandOverride = "fail", "failed", "failed", "failed") { Advice = "the cause", Remedy = a => a.CommandOverride = null },
+        ["one start is dropped"] = new(a => a.DropsNextStart.UnionWith(JobIds), NoStart, NoStart, NoStart) { Advice = "restart", Remedy = a => Restart(a) },
         ["executors freeze"] = new(a => a.AreExecutorsFrozen = true, NoStart, NoStart, NoStart) { Advice = "restart", Remedy = a => Restart(a) },
         ["line planner freezes"] = new(a => a.IsPlannerFrozen = true, Ran, "has not reported the runs", Ran) { Advice = "restart", Remedy = a => Restart(a) },
-        ["scheduler forgets its jobs"] = new(Forget, NoRecord, Ran, Ran) { Advice = "restart", Remedy = a => a.World.FailOver() },
+        ["scheduler forgets its jobs"] = new(MakeSchedulerForgetJobs, NoRecord, Ran, Ran) { Advice = "restart", Remedy = a => a.World.FailOver() },
         ["results are lost"] = new(a => a.LosesResults = true, Ran, Ran, Ran) { Remedy = a => a.LosesResults = false },
         ["network partition"] = new(a => a.SetOnline(false), NoNode, Ran, NoNode) { Advice = "Start or undrain", Remedy = a => a.SetOnline(true) },
         ["power loss"] = new(a => a.LosePower(), NoNode, Gone, NoNode) { Remedy = a => a.Start() },
@@ -48,34 +48,34 @@ public sealed class AccidentMatrixSpec
         ["full disk"] = new(a => a.IsDiskFull = true, Ran, Ran, Ran) { Remedy = a => a.IsDiskFull = false },
         ["failover"] = new(a => a.World.FailOver(written: true), Ran, Ran, Ran),
         ["an answer is lost"] = new(a => a.LosesNextAnswer = true, Ran, Ran, Ran),
-        ["suspended for ten minutes"] = new(a => a.World.Now += TimeSpan.FromMinutes(10), "misfire", "misfire", "misfire") { IsOverAtOnce = true },
+        ["suspended for ten minutes"] = new(a => a.World.Now += TimeSpan.FromMinutes(10), "misfire", "misfire", "misfire") { RecoversImmediately = true },
     };
 
-    public static TheoryData<string> Rows => [.. Accidents.Keys];
+    public static TheoryData<string> FaultNames => [.. Faults.Keys];
 
-    [Theory, MemberData(nameof(Rows))]
+    [Theory, MemberData(nameof(FaultNames))]
     public void Every_missed_due_time_raises_an_alert(string row)
     {
         using var world = new CrontabWorld();
-        var (accident, machine, health) = (Accidents[row], Start(world), world.Health!);
+        var (accident, machine, health) = (Faults[row], Start(world), world.Health!);
         var began = world.Now;
 
-        accident.Strike(machine);
+        accident.Inject(machine);
         var findings = new Dictionary<JobId, Finding>();
         for (var second = 0; second < 60; second += 5)
         {
             world.Run(5);
-            foreach (var job in Columns)
-                if (health.FindingOf(job, world.Now) is { } finding) findings[job] = finding;
+            foreach (var job in JobIds)
+                if (health.GetFinding(job, world.Now) is { } finding) findings[job] = finding;
         }
 
-        foreach (var (job, cause) in Columns.Zip([accident.Cluster, accident.Plain, accident.Once]))
+        foreach (var (job, cause) in JobIds.Zip([accident.Cluster, accident.Plain, accident.Once]))
         {
-            Assert.Equal((job, cause == Ran), (job, RanOnce(world, job, began)));
+            Assert.Equal((job, cause == Ran), (job, RanEveryDueTimeOnce(world, job, began)));
             if (cause == Ran) continue;
             var alerts = health.Raised.Where(alert => alert.Subject == job.Value || !alert.IsAboutJob).Select(alert => $"{alert.Kind} {alert.Cause}");
             Assert.Contains(alerts, alert => alert.Contains(cause, StringComparison.OrdinalIgnoreCase));
-            if (!accident.IsOverAtOnce) Assert.Contains(accident.Advice, findings[job].Remedy, StringComparison.Ordinal);
+            if (!accident.RecoversImmediately) Assert.Contains(accident.Advice, findings[job].Remedy, StringComparison.Ordinal);
         }
 
         accident.Remedy(machine);
@@ -83,7 +83,7 @@ public sealed class AccidentMatrixSpec
         var resumed = world.Now;
         world.Run(30);
 
-        Assert.All(Columns, job => Assert.Equal((true, null), (RanOnce(world, job, resumed), health.FindingOf(job, world.Now))));
+        Assert.All(JobIds, job => Assert.Equal((true, null), (RanEveryDueTimeOnce(world, job, resumed), health.GetFinding(job, world.Now))));
         Assert.Empty(health.Stalls);
         Assert.Empty(health.Firing);
         world.CheckRecovery();
@@ -97,16 +97,16 @@ public sealed class AccidentMatrixSpec
         using var world = new CrontabWorld();
         Start(world);
         // Node b takes over the work while node a is drained.
-        world.Add("b", Once);
+        world.AddMachine("b", OnceLine);
         world.Run(5);
         foreach (var stops in new[] { true, false })
         {
             if (drains) world.Scheduler.Tell(stops ? Drains.None.With(new Drain("a", "", "", world.Now)) : Drains.None);
-            else Array.ForEach(Columns, job => world.Tell(stops ? new JobCommand.Pause(job, "") : new JobCommand.Resume(job)));
+            else Array.ForEach(JobIds, job => world.SendCommand(stops ? new JobCommand.Pause(job, "") : new JobCommand.Resume(job)));
             for (var second = 0; second < 180; second += 5)
             {
                 world.Run(5);
-                Assert.All(Columns, job => Assert.Null(world.Health!.FindingOf(job, world.Now)));
+                Assert.All(JobIds, job => Assert.Null(world.Health!.GetFinding(job, world.Now)));
             }
         }
 
@@ -126,9 +126,9 @@ public sealed class AccidentMatrixSpec
         machine.SetOnline(true);
         world.Run(10);
 
-        var gap = Assert.Single(world.Events.OfType<JobEvent.DueTimesSkipped>(), skip => skip.Job == Columns[1]);
-        Assert.Equal(2, DueTimes.Between(Plain.On("a").Job, gap.After, gap.Through).Count());
-        Assert.Contains(world.Health!.Raised, alert => alert.Subject == Columns[1].Value && alert.Reason == MissReason.NoRecord);
+        var gap = Assert.Single(world.Events.OfType<JobEvent.DueTimesSkipped>(), skip => skip.Job == JobIds[1]);
+        Assert.Equal(2, DueTimes.Between(PerNodeLine.ToWatchedLine("a").Job, gap.After, gap.Through).Count());
+        Assert.Contains(world.Health!.Raised, alert => alert.Subject == JobIds[1].Value && alert.Reason == MissReason.NoRecord);
     }
 
     // Only every second pass reads all jobs.
@@ -147,18 +147,18 @@ public sealed class AccidentMatrixSpec
 
         var passes = Enumerable.Range(0, 5).Select(_ => monitor.Review(world.Now)).ToList();
 
-        Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == Columns[0]));
+        Assert.All(passes.Skip(1), symptoms => Assert.Contains(symptoms, symptom => symptom.Job == JobIds[0]));
     }
 
     // Returns between two due times, when nothing is running.
     private static Machine Start(CrontabWorld world)
     {
         world.Health = new HealthObserver(world.Now);
-        var machine = world.Add("a", Plain, Once);
-        world.Tell(new JobCommand.Put(new JobDefinition
+        var machine = world.AddMachine("a", PerNodeLine, OnceLine);
+        world.SendCommand(new JobCommand.Put(new JobDefinition
         {
-            Name = Columns[0],
-            Schedule = ScheduleParser.Parse(Plain.Schedule, null, Columns[0]),
+            Name = JobIds[0],
+            Schedule = ScheduleParser.Parse(PerNodeLine.Schedule, null, JobIds[0]),
             Work = new ShellWork { Command = "sync" },
             Overlap = OverlapPolicy.Skip,
             Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
@@ -167,17 +167,17 @@ public sealed class AccidentMatrixSpec
         return machine;
     }
 
-    private static bool RanOnce(CrontabWorld world, JobId job, DateTimeOffset since)
+    private static bool RanEveryDueTimeOnce(CrontabWorld world, JobId job, DateTimeOffset since)
     {
         var worked = world.Starts.Where(start => start.Id.Execution.Job == job && start.Command is "work" or "sync")
             .CountBy(start => start.Id.Execution.Due).ToDictionary();
-        return DueTimes.Between(Plain.On("a").Job, since, world.Now).All(due => worked.GetValueOrDefault(due) == 1);
+        return DueTimes.Between(PerNodeLine.ToWatchedLine("a").Job, since, world.Now).All(due => worked.GetValueOrDefault(due) == 1);
     }
 
-    private static Machine Break(Machine machine, string? cause)
+    private static Machine SetCrontabError(Machine machine, string? cause)
     {
         machine.CrontabError = cause;
-        machine.Write([.. machine.Lines]);
+        machine.WriteCrontab([.. machine.Lines]);
         return machine;
     }
 
@@ -188,7 +188,7 @@ public sealed class AccidentMatrixSpec
         return machine;
     }
 
-    private static Machine WrongClock(Machine machine, TimeSpan lead)
+    private static Machine RunWithClockAhead(Machine machine, TimeSpan lead)
     {
         machine.World.Now += lead;
         machine.World.Run(25);
@@ -196,23 +196,23 @@ public sealed class AccidentMatrixSpec
         return machine;
     }
 
-    private static void ResetClock(Machine machine) => Array.ForEach(Columns, job => machine.World.Tell(new JobCommand.ResetClock(job)));
+    private static void ResetClock(Machine machine) => Array.ForEach(JobIds, job => machine.World.SendCommand(new JobCommand.ResetClock(job)));
 
     private static void FillSlots(Machine machine)
     {
         machine.MaxRunning = 3;
-        machine.Write(Plain, Once, new Line("hung", "* * * * * *", "hang"));
+        machine.WriteCrontab(PerNodeLine, OnceLine, new Line("hung", "* * * * * *", "hang"));
     }
 
     private static void KillAll(Machine machine)
     {
-        machine.EveryCommand = null;
-        machine.Write(Plain, Once);
+        machine.CommandOverride = null;
+        machine.WriteCrontab(PerNodeLine, OnceLine);
         foreach (var open in machine.World.Scheduler.Partition.Jobs.All.SelectMany(job => job.Open).Where(open => open.Due <= machine.World.Now))
-            machine.World.Tell(new JobCommand.Kill(open.Id, "killed"));
+            machine.World.SendCommand(new JobCommand.Kill(open.Id, "killed"));
     }
 
-    private static void Forget(Machine machine) => machine.World.Scheduler.Forgets = true;
+    private static void MakeSchedulerForgetJobs(Machine machine) => machine.World.Scheduler.IsTimerStuck = true;
 
     private static void CrashAfterSaving(Machine machine)
     {
@@ -224,12 +224,12 @@ public sealed class AccidentMatrixSpec
     private static void LoseState(Machine machine)
     {
         machine.Crash();
-        machine.Saved = null;
+        machine.SavedState = null;
         machine.Start();
     }
 
     /// <param name="Cluster">Expected substring of the cluster job's alert, or <see cref="Ran"/>. The next two parameters do the same for the lines.</param>
-    private sealed record Accident(Action<Machine> Strike, string Cluster, string Plain, string Once)
+    private sealed record FaultCase(Action<Machine> Inject, string Cluster, string Plain, string Once)
     {
         /// <summary>Expected substring of the finding's remedy, which <see cref="Remedy"/> carries out.</summary>
         public string Advice { get; init; } = "";
@@ -237,6 +237,6 @@ public sealed class AccidentMatrixSpec
         public Action<Machine> Remedy { get; init; } = _ => { };
 
         /// <summary>The jobs recover before the first health check, so there is an alert but no finding.</summary>
-        public bool IsOverAtOnce { get; init; }
+        public bool RecoversImmediately { get; init; }
     }
 }

@@ -11,7 +11,7 @@ public sealed class CrontabSimulationSpec
     private static readonly Line Steady = new("steady");
 
     [Fact]
-    public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, TestDepth.Share(60));
+    public void Keeps_the_guarantees_in_sixty_scenarios() => RunSeeds(1, TestDepth.Scale(60));
 
     /// <summary>Uses new seeds on each run. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
@@ -32,16 +32,16 @@ public sealed class CrontabSimulationSpec
     private static void Run(Random random)
     {
         using var world = new CrontabWorld();
-        for (var i = 0; i < 3; i++) world.Add($"n{i}", Crontab(random));
+        for (var i = 0; i < 3; i++) world.AddMachine($"n{i}", RandomCrontab(random));
         world.Run(0.25);
         for (var step = 0; step < 50; step++)
         {
-            Strike(world, world.Machines[random.Next(3)], random);
+            InjectRandomEvent(world, world.Machines[random.Next(3)], random);
             world.Run(random.Next(0, 8) / 4.0);
         }
 
         Settle(world);
-        Check(world);
+        CheckGuarantees(world);
         CheckHealth(world, random);
     }
 
@@ -52,33 +52,33 @@ public sealed class CrontabSimulationSpec
         var (victim, paused) = (machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name), Steady.IdOn(world.Machines[random.Next(3)].Name));
         Assert.Empty(world.Scheduler.Partition.Outcomes.Jobs);
         Assert.Empty(health.Stalls);
-        if (paused != victim) world.Tell(new JobCommand.Pause(paused, ""));
+        if (paused != victim) world.SendCommand(new JobCommand.Pause(paused, ""));
         world.Machines.ForEach(each => each.DropsNextStart.Add(victim));
 
         for (var i = 0; i < 12 && !health.Firing.Any(alert => alert.Subject == victim.Value && alert.IsOngoing); i++) world.Run(5);
 
         Assert.Equal([victim], world.Scheduler.Partition.Outcomes.Jobs);
-        Assert.NotNull(health.FindingOf(victim, world.Now));
+        Assert.NotNull(health.GetFinding(victim, world.Now));
         Assert.Contains(health.Firing, alert => alert.Subject == victim.Value);
-        Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job => Assert.Null(health.FindingOf(job, world.Now)));
+        Assert.All(world.Machines.Select(each => Steady.IdOn(each.Name)).Except([victim]), job => Assert.Null(health.GetFinding(job, world.Now)));
     }
 
-    private static Line[] Crontab(Random random) =>
+    private static Line[] RandomCrontab(Random random) =>
     [
         Steady,
-        Variant("edited", random),
-        Variant("shared", random) with { IsOnce = true },
-        .. random.Next(3) == 0 ? [] : new[] { Variant("fleeting", random) with { IsOnce = random.Next(2) == 0 } },
+        RandomLine("edited", random),
+        RandomLine("shared", random) with { IsOnce = true },
+        .. random.Next(3) == 0 ? [] : new[] { RandomLine("fleeting", random) with { IsOnce = random.Next(2) == 0 } },
     ];
 
-    private static Line Variant(string name, Random random) => random.Next(3) switch
+    private static Line RandomLine(string name, Random random) => random.Next(3) switch
     {
         0 => new Line(name),
         1 => new Line(name, "*/3 * * * * *", "fail") { Attempts = 2, Overlap = OverlapPolicy.Skip },
         _ => new Line(name, "* * * * * *", "other") { Overlap = OverlapPolicy.Replace },
     };
 
-    private static void Strike(CrontabWorld world, Machine machine, Random random)
+    private static void InjectRandomEvent(CrontabWorld world, Machine machine, Random random)
     {
         var job = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
         switch (random.Next(20))
@@ -89,12 +89,12 @@ public sealed class CrontabSimulationSpec
             case 3: machine.SetOnline(false); break;
             case 4: machine.LosesNextAnswer = true; break;
             case 5: world.FailOver(written: random.Next(2) == 0); break;
-            case 6 or 7: world.Tell(new JobCommand.Pause(job, "")); break;
-            case 8: world.Tell(new JobCommand.Resume(job)); break;
-            case 9: world.Tell(new JobCommand.Run(job, $"m{world.NextNumber()}")); break;
-            case 10 when world.Job(job)?.Open is [var open, ..]: world.Tell(new JobCommand.Kill(open.Id, "killed")); break;
+            case 6 or 7: world.SendCommand(new JobCommand.Pause(job, "")); break;
+            case 8: world.SendCommand(new JobCommand.Resume(job)); break;
+            case 9: world.SendCommand(new JobCommand.Run(job, $"m{world.NextNumber()}")); break;
+            case 10 when world.FindJob(job)?.Open is [var open, ..]: world.SendCommand(new JobCommand.Kill(open.Id, "killed")); break;
             case 11: world.Scheduler.Tell(random.Next(2) == 0 ? Drains.None : Drains.None.With(new Drain(machine.Name, "", "", world.Now))); break;
-            case 12 or 13 or 14: machine.Write(Crontab(random)); break;
+            case 12 or 13 or 14: machine.WriteCrontab(RandomCrontab(random)); break;
             case 15 or 16: machine.SetOnline(true); break;
             default: machine.Start(); break;
         }
@@ -111,12 +111,12 @@ public sealed class CrontabSimulationSpec
         }
 
         world.Run(30);
-        foreach (var job in world.Scheduler.Partition.Jobs.Snapshot()) world.Tell(new JobCommand.Resume(job.Name));
+        foreach (var job in world.Scheduler.Partition.Jobs.Snapshot()) world.SendCommand(new JobCommand.Resume(job.Name));
         world.Health = new HealthObserver(world.Now);
         world.Run(35);
     }
 
-    private static void Check(CrontabWorld world)
+    private static void CheckGuarantees(CrontabWorld world)
     {
         var recently = world.Now.AddSeconds(-15);
         var jobs = world.Scheduler.Partition.Jobs.Snapshot();
@@ -129,7 +129,7 @@ public sealed class CrontabSimulationSpec
         var ends = world.Events.OfType<JobEvent.ExecutionEnded>().ToLookup(end => end.Execution);
         var started = world.Starts.Select(start => start.Id.Execution).Where(id => id.Due < recently && !id.Job.Value.StartsWith('f'));
         Assert.All(started, id => Assert.Single(ends[id]));
-        foreach (var job in world.Machines.Select(machine => Steady.On(machine.Name).Job))
+        foreach (var job in world.Machines.Select(machine => Steady.ToWatchedLine(machine.Name).Job))
         {
             var skips = world.Events.OfType<JobEvent.DueTimesSkipped>().Where(skip => skip.Job == job.Name).ToList();
             Assert.All(DueTimes.Between(job, CrontabWorld.Origin, recently), due =>

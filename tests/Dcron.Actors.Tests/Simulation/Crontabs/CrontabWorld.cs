@@ -47,20 +47,20 @@ internal sealed class CrontabWorld : IDisposable
 
     public void Dispose() => Machines.ForEach(machine => machine.Crontabs.Dispose());
 
-    public JobState? Job(JobId id) => Scheduler.Partition.Jobs.Find(id);
+    public JobState? FindJob(JobId id) => Scheduler.Partition.Jobs.Find(id);
 
     /// <summary>The due times that started, in seconds since <see cref="Origin"/>.</summary>
-    public int[] Seconds(JobId job) =>
+    public int[] GetStartedSeconds(JobId job) =>
         [.. Starts.Select(start => start.Id.Execution).Where(id => id.Job == job).Select(id => (int)(id.Due - Origin).TotalSeconds)];
 
-    public Machine Add(string name, params Line[] lines) => Add(name, isOnline: true, lines);
+    public Machine AddMachine(string name, params Line[] lines) => AddMachine(name, isOnline: true, lines);
 
-    public Machine Add(string name, bool isOnline, params Line[] lines)
+    public Machine AddMachine(string name, bool isOnline, params Line[] lines)
     {
         var machine = new Machine(name, this);
         Machines.Add(machine);
         machine.SetOnline(isOnline);
-        machine.Write(lines);
+        machine.WriteCrontab(lines);
         machine.Start();
         return machine;
     }
@@ -72,12 +72,12 @@ internal sealed class CrontabWorld : IDisposable
             Now = Now.AddMilliseconds(250);
             Scheduler.Decide(Now);
             Scheduler.Persist(Now);
-            foreach (var machine in Machines) machine.Work();
+            foreach (var machine in Machines) machine.Tick();
             if (Health?.IsDue(Now) == true) Observe(Health);
         }
     }
 
-    public void Tell(JobCommand command, Action<JobReply>? answered = null)
+    public void SendCommand(JobCommand command, Action<JobReply>? answered = null)
     {
         if (command is JobCommand.Pause or JobCommand.Resume)
         {
@@ -85,10 +85,10 @@ internal sealed class CrontabWorld : IDisposable
             acknowledgedPauses.Remove(command.Job);
         }
 
-        Scheduler.Tell(new Asked(command, new Mailbox("client", reply =>
+        Scheduler.Tell(new RoutedCommand(command, new CallbackActorRef("client", reply =>
         {
             var isLatest = command is JobCommand.Pause { Until: null } && ReferenceEquals(lastCommands.GetValueOrDefault(command.Job), command);
-            if (isLatest && reply is JobReply.Accepted { Unreached.Count: 0 } && Job(command.Job) is { Deleted: false }) acknowledgedPauses.Add(command.Job);
+            if (isLatest && reply is JobReply.Accepted { Unreached.Count: 0 } && FindJob(command.Job) is { Deleted: false }) acknowledgedPauses.Add(command.Job);
             answered?.Invoke((JobReply)reply);
         })));
     }
@@ -96,7 +96,7 @@ internal sealed class CrontabWorld : IDisposable
     public JobReply Ask(JobCommand command)
     {
         List<JobReply> replies = [];
-        Tell(command, replies.Add);
+        SendCommand(command, replies.Add);
         for (var i = 0; i < 100 && replies.Count == 0; i++) Run(0.25);
         return Assert.Single(replies);
     }
@@ -112,7 +112,7 @@ internal sealed class CrontabWorld : IDisposable
         Scheduler.Tell(new NodesKnown([.. Members]));
     }
 
-    public void NoteStart(AttemptId id, string command)
+    public void RecordStart(AttemptId id, string command)
     {
         var isFirstOrRetry = !lastStarts.TryGetValue(id.Execution, out var last) || (last.Command == "fail" && last.Number < id.Number);
         Assert.True(isFirstOrRetry, $"{id} runs its due time a second time.");
@@ -129,7 +129,7 @@ internal sealed class CrontabWorld : IDisposable
     {
         var own = new NodeView("scheduler", "", [NodeRoles.Scheduler], Target.AnyOneNode.Tags, "up", null, null, null, null);
         var up = Machines.Where(machine => machine is { IsUp: true, IsOnline: true }).ToDictionary(machine => machine.Name);
-        health.Look(Scheduler.Partition, Events, [own, .. up.Values.Select(machine => machine.View)], node => up.GetValueOrDefault(node)?.Attempts, Now);
+        health.Evaluate(Scheduler.Partition, Events, [own, .. up.Values.Select(machine => machine.View)], node => up.GetValueOrDefault(node)?.Attempts, Now);
     }
 
     private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);

@@ -18,9 +18,9 @@ public sealed class DuplicateLinesSpec : IDisposable
     public void A_reboot_line_yields_to_its_imported_job_only_on_a_lone_scheduler_node(string node, int starts, string effect)
     {
         var vpn = new Line("vpn", "@reboot");
-        var machine = world.Add(node, vpn);
+        var machine = world.AddMachine(node, vpn);
         world.Run(12);
-        world.Ask(new JobCommand.Put(vpn.On(node).Job with { Name = JobId.Of("imported"), Crontab = null }));
+        world.Ask(new JobCommand.Put(vpn.ToWatchedLine(node).Job with { Name = JobId.Of("imported"), Crontab = null }));
         world.Run(2);
         Assert.Contains(effect, Assert.Single(machine.Problems));
 
@@ -28,7 +28,7 @@ public sealed class DuplicateLinesSpec : IDisposable
         machine.Start();
         world.Run(3);
 
-        Assert.Equal(starts, world.Seconds(vpn.IdOn(node)).Length);
+        Assert.Equal(starts, world.GetStartedSeconds(vpn.IdOn(node)).Length);
     }
 
     [Theory]
@@ -37,9 +37,9 @@ public sealed class DuplicateLinesSpec : IDisposable
     [InlineData(null, 2, false)]
     public void A_line_yields_to_its_imported_job_only_on_the_source_machine(string? source, int machines, bool yields)
     {
-        var imported = Tick.On("a").Job with { Name = JobId.Of("imported"), Crontab = null };
-        var a = world.Add("a", Tick);
-        if (machines > 1) world.Add("b", Tick);
+        var imported = Tick.ToWatchedLine("a").Job with { Name = JobId.Of("imported"), Crontab = null };
+        var a = world.AddMachine("a", Tick);
+        if (machines > 1) world.AddMachine("b", Tick);
         world.Run(2);
         world.Ask(new JobCommand.Put(source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }));
         world.Run(20);
@@ -48,9 +48,9 @@ public sealed class DuplicateLinesSpec : IDisposable
         world.Ask(new JobCommand.Delete(imported.Name));
         world.Run(20);
 
-        Assert.Equal([20], world.Seconds(imported.Name));
-        Assert.Equal(yields ? [40] : [20, 40], world.Seconds(Id));
-        Assert.Equal(2 * (machines - 1), world.Seconds(Tick.IdOn("b")).Length);
+        Assert.Equal([20], world.GetStartedSeconds(imported.Name));
+        Assert.Equal(yields ? [40] : [20, 40], world.GetStartedSeconds(Id));
+        Assert.Equal(2 * (machines - 1), world.GetStartedSeconds(Tick.IdOn("b")).Length);
         Assert.Empty(a.Problems);
     }
 }

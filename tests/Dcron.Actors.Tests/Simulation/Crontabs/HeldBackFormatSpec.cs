@@ -21,7 +21,7 @@ public sealed class HeldBackFormatSpec : IFormatMark
         var gate = new FormatGate(this, () => [roles], NullLogger.Instance, TimeProvider.System);
         using var world = new CrontabWorld { Formats = gate };
         world.FailOver();
-        var a = world.Add("a", plain, once);
+        var a = world.AddMachine("a", plain, once);
         world.Run(35);
 
         Assert.Equal((StoreFormat.V2, 3), (format, world.Starts.Count));
@@ -29,11 +29,11 @@ public sealed class HeldBackFormatSpec : IFormatMark
         Assert.Contains("storage format 3 is held back by old", Assert.Single(a.Problems));
 
         roles.Add("setting:formats-3=on");
-        Assert.True(await gate.PassAsync(StoreFormat.V3));
+        Assert.True(await gate.EnableAsync(StoreFormat.V3));
         world.Run(10);
 
-        Assert.Equal((StoreFormat.V3, 4), (format, world.Job(plain.IdOn("a"))!.Counters.Succeeded));
-        Assert.Equal([40], world.Seconds(once.IdOn("a")));
+        Assert.Equal((StoreFormat.V3, 4), (format, world.FindJob(plain.IdOn("a"))!.Counters.Succeeded));
+        Assert.Equal([40], world.GetStartedSeconds(once.IdOn("a")));
         Assert.Empty(a.Problems);
     }
 }

@@ -17,13 +17,13 @@ internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", stri
 
     public string? Zone { get; init; }
 
-    public JobId IdOn(string node) => On(node).Job.Name;
+    public JobId IdOn(string node) => ToWatchedLine(node).Job.Name;
 
-    public WatchedLine On(string node)
+    public WatchedLine ToWatchedLine(string node)
     {
-        var digest = $"{StableHash.Of(ToString())}";
+        var digest = $"{StableHash.Compute(ToString())}";
         var source = new CrontabSource { File = "/etc/cron.d/app", Line = 1, Key = Name, Digest = digest, Nodes = [node], IsLocal = !IsOnce };
-        var id = WatchedNames.Of(Name, source, "root");
+        var id = WatchedNames.Create(Name, source, "root");
         var job = new JobDefinition
         {
             Name = id,

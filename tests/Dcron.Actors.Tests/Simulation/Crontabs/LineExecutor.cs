@@ -30,33 +30,33 @@ internal sealed class LineExecutor
 
     public bool IsConnected => partition is not null;
 
-    public int Running => ledger.Running;
+    public int Running => ledger.RunningCount;
 
-    public int Queued => ledger.Waiting(machine.Clock);
+    public int Queued => ledger.CountWaiting(machine.Clock);
 
     public void Connect(Action<object> to)
     {
         partition = to;
-        var link = new Mailbox("link", message =>
+        var link = new CallbackActorRef("link", message =>
         {
             if (ReferenceEquals(partition, to))
-                foreach (var order in ((SendOrders)message).Orders) Obey(order);
+                foreach (var order in ((SendOrders)message).Orders) HandleOrder(order);
         });
-        to(new NodeReady(Node, link, [.. ledger.Entries()], 0, 0, predecessors) { WatchesCrontabs = machine.Watches });
-        foreach (var report in ledger.Unacknowledged(DateTimeOffset.MaxValue)) Send(report);
+        to(new NodeReady(Node, link, [.. ledger.Entries()], 0, 0, predecessors) { WatchesCrontabs = machine.WatchesCrontabs });
+        foreach (var report in ledger.GetUnacknowledged(DateTimeOffset.MaxValue)) Send(report);
     }
 
     public void Disconnect() => partition = null;
 
     /// <summary>Finishes and starts attempts. The executor holds an execution lease whenever it is connected.</summary>
-    public void Work()
+    public void Tick()
     {
         var now = machine.Clock;
         foreach (var (id, (_, result)) in started.Where(one => ledger.IsRunning(one.Key) && one.Value.Result.FinishedAt <= now)) Finish(id, result);
         if (!IsConnected || machine.AreExecutorsFrozen) return;
         if (ledger.Capacity.Limit != machine.MaxRunning) ledger.Capacity = new ExecutorCapacity(machine.MaxRunning, 0, SoleJobMayUseAll: true);
-        foreach (var end in ledger.Decide(now)) End(end.Attempt.Id, end.Outcome, end.Reason);
-        while (ledger.TakeNext(now)?.Attempt is { } attempt) Start(attempt, now);
+        foreach (var end in ledger.DecideOverlaps(now)) TerminateAttempt(end.Attempt.Id, end.Outcome, end.Reason);
+        while (ledger.StartNextDue(now)?.Attempt is { } attempt) Start(attempt, now);
     }
 
     private void Start(ArmedAttempt attempt, DateTimeOffset now)
@@ -74,37 +74,37 @@ internal sealed class LineExecutor
             work = line.Job.Work;
         }
 
-        var command = machine.EveryCommand ?? ((ShellWork)work).Command!;
+        var command = machine.CommandOverride ?? ((ShellWork)work).Command!;
         var end = command == "hang" ? now.AddYears(1) : now.AddMilliseconds(700);
         started[attempt.Id] = (attempt, new AttemptResult(command == "fail" ? Outcome.Failed : Outcome.Succeeded, null, "", now, end));
-        machine.World.NoteStart(attempt.Id, command);
+        machine.World.RecordStart(attempt.Id, command);
         Send(new Report.Started(attempt.Id, now));
     }
 
-    private void Obey(Order order)
+    private void HandleOrder(Order order)
     {
         switch (order)
         {
             case Order.Arm x when machine.DropsNextStart.Remove(x.Attempt.Id.Execution.Job): break;
             case Order.Arm x: ledger.Arm(x.Attempt); break;
             case Order.Disarm x: Send(ledger.Disarm(x.Attempt, x.Revocation)); break;
-            case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
-            case Order.CutOff x: End(x.Attempt, Outcome.Lost, "cut off"); break;
-            case Order.Acknowledge x: if (ledger.AcknowledgedByScheduler(x.Attempt)) started.Remove(x.Attempt); break;
+            case Order.Kill x: TerminateAttempt(x.Attempt, Outcome.Cancelled, x.Reason); break;
+            case Order.CutOff x: TerminateAttempt(x.Attempt, Outcome.Lost, "cut off"); break;
+            case Order.Acknowledge x: if (ledger.RecordSchedulerAck(x.Attempt)) started.Remove(x.Attempt); break;
             default: machine.Tell(order); break;
         }
     }
 
-    private void End(AttemptId id, Outcome outcome, string reason)
+    private void TerminateAttempt(AttemptId id, Outcome outcome, string reason)
     {
-        if (ledger.IsRunning(id)) started[id] = (started[id].Attempt, new AttemptResult(outcome, null, reason, ledger.StartedAt(id), machine.Clock));
+        if (ledger.IsRunning(id)) started[id] = (started[id].Attempt, new AttemptResult(outcome, null, reason, ledger.GetStartTime(id), machine.Clock));
         else if (ledger.FindArmed(id) is not null) Finish(id, new AttemptResult(outcome, null, reason, null, machine.Clock));
     }
 
     private void Finish(AttemptId id, AttemptResult result)
     {
         ledger.Finish(id, result);
-        ledger.AcknowledgedByHistory(id);
+        ledger.RecordHistoryAck(id);
         Send(new Report.Finished(id, result));
     }
 

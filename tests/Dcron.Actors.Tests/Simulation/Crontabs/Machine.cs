@@ -35,13 +35,13 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public IReadOnlyList<Line> Lines { get; private set; } = [];
 
-    public LocalState? Saved { get; set; }
+    public LocalState? SavedState { get; set; }
 
     public TimeSpan ClockError { get; set; }
 
     public DateTimeOffset Clock => world.Now + ClockError;
 
-    public bool Watches { get; set; } = true;
+    public bool WatchesCrontabs { get; set; } = true;
 
     public bool IsUp => process is not null;
 
@@ -49,11 +49,11 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsDiskFull { get; set; }
 
-    /// <summary>The reason why the crontab is rejected, or null if it is valid. Takes effect with the next <see cref="Write"/>.</summary>
+    /// <summary>The reason why the crontab is rejected, or null if it is valid. Takes effect with the next <see cref="WriteCrontab"/>.</summary>
     public string? CrontabError { get; set; }
 
     /// <summary>A command that replaces the command of every line, or null for no override.</summary>
-    public string? EveryCommand { get; set; }
+    public string? CommandOverride { get; set; }
 
     /// <summary>Jobs whose next arm order is silently dropped.</summary>
     public HashSet<JobId> DropsNextStart { get; } = [];
@@ -85,10 +85,10 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public void Tell(object message) => inbox.Add(message);
 
-    public void Write(params Line[] lines)
+    public void WriteCrontab(params Line[] lines)
     {
         Lines = lines;
-        Scan(isBoot: false, cronHasRun: false);
+        ScanCrontab(isBoot: false, cronHasRun: false);
     }
 
     public void Start(bool cronHasRun = false)
@@ -96,9 +96,9 @@ internal sealed class Machine(string name, CrontabWorld world)
         if (IsUp) return;
         inbox.Clear();
         (IsPlannerFrozen, AreExecutorsFrozen) = (false, false);
-        var planner = new LocalPlanner(SimulatedScheduler.Settings, Saved?.ToProto().ToCore(), $"boot {boot}", Clock, new ErrorsFail());
+        var planner = new LocalPlanner(SimulatedScheduler.Settings, SavedState?.ToProto().ToCore(), $"boot {boot}", Clock, new FailOnErrorLogger());
         process = (planner, new CrontabSync(name, world.NextNumber() << 20));
-        Scan(isBoot: local is null, cronHasRun);
+        ScanCrontab(isBoot: local is null, cronHasRun);
         (local, member) = (new LineExecutor(this, world.NextNumber(), local), new LineExecutor(this, world.NextNumber(), member));
         local.Connect(Tell);
         Connect();
@@ -106,7 +106,7 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public void Crash()
     {
-        Leave();
+        LeaveCluster();
         process = null;
     }
 
@@ -120,7 +120,7 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         if (IsOnline == isOnline) return;
         IsOnline = isOnline;
-        Leave();
+        LeaveCluster();
         if (!IsUp || !isOnline) return;
         member = new LineExecutor(this, world.NextNumber(), member);
         Connect();
@@ -135,18 +135,18 @@ internal sealed class Machine(string name, CrontabWorld world)
         world.Members.Add(member.Node.Incarnation);
     }
 
-    public void Work()
+    public void Tick()
     {
         if (process is not var (planner, sync)) return;
-        member!.Work();
-        if (!Watches || IsPlannerFrozen) return;
-        var round = planner.Decide(inbox.FindAll(sync.Take), Clock);
+        member!.Tick();
+        if (!WatchesCrontabs || IsPlannerFrozen) return;
+        var round = planner.RunRound(inbox.FindAll(sync.FilterMessage), Clock);
         inbox.Clear();
         if (!round.Results.IsEmpty && !LosesResults) outbox.Add(round.Results.ToProto().ToCore());
         if (round.HasChanged)
         {
-            Saved = IsDiskFull ? null : planner.State;
-            sync.NoteNews();
+            SavedState = IsDiskFull ? null : planner.State;
+            sync.MarkChanged();
             if (CrashesAfterSaving)
             {
                 CrashesAfterSaving = false;
@@ -156,18 +156,18 @@ internal sealed class Machine(string name, CrontabWorld world)
         }
 
         Crontabs.Duplicates = planner.Duplicates;
-        round.Round.Conclude(ActorRefs.Nobody);
-        local!.Work();
-        if (session is not null && sync.IsDue(session, Clock)) Report(session, planner, sync);
+        round.Round.Complete(ActorRefs.Nobody);
+        local!.Tick();
+        if (session is not null && sync.IsDue(session, Clock)) SendReport(session, planner, sync);
     }
 
-    private void Report(SchedulerSession current, LocalPlanner planner, CrontabSync sync)
+    private void SendReport(SchedulerSession current, LocalPlanner planner, CrontabSync sync)
     {
         recorded = Math.Max(recorded, (int)sync.RecordedThrough);
         var entries = outbox.Skip(recorded).Take(EntriesPerReport).ToList();
         var head = new OutboxHead(LocalResults.Concat(entries), recorded + entries.Count, 0, recorded + entries.Count == outbox.Count);
-        var report = CrontabExchange.Admit(sync.Report(current, planner, head, isSaved: Saved is not null, Clock).ToProto().ToCore(), name);
-        world.Scheduler.Tell(new CrontabsReported(member!.Node, report, 1, new Mailbox("link", answer =>
+        var report = CrontabExchange.Sanitize(sync.CreateReport(current, planner, head, isSaved: SavedState is not null, Clock).ToProto().ToCore(), name);
+        world.Scheduler.Tell(new CrontabsReported(member!.Node, report, 1, new CallbackActorRef("link", answer =>
         {
             var orders = ((CrontabsAnswered)answer).Orders;
             if (session == current && !LosesNextAnswer) Tell((orders with { IsRecorded = !orders.IsRejected }).ToProto().ToCore());
@@ -175,9 +175,9 @@ internal sealed class Machine(string name, CrontabWorld world)
         })));
     }
 
-    private void Scan(bool isBoot, bool cronHasRun)
+    private void ScanCrontab(bool isBoot, bool cronHasRun)
     {
-        var scan = new WatchedCrontabs([.. Lines.Select(line => line.On(name))], [])
+        var scan = new WatchedCrontabs([.. Lines.Select(line => line.ToWatchedLine(name))], [])
         {
             RebootLines = [.. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name))],
             CronHasRun = cronHasRun,
@@ -187,7 +187,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         Tell(scan);
     }
 
-    private void Leave()
+    private void LeaveCluster()
     {
         session = null;
         if (member is not { IsConnected: true }) return;

@@ -15,8 +15,8 @@ public sealed class OnceLinesSpec : IDisposable
 
     public OnceLinesSpec()
     {
-        foreach (var name in new[] { "a", "b", "c" }) world.Add(name, Old);
-        world.Add("without");
+        foreach (var name in new[] { "a", "b", "c" }) world.AddMachine(name, Old);
+        world.AddMachine("without");
         world.Run(5);
     }
 
@@ -27,13 +27,13 @@ public sealed class OnceLinesSpec : IDisposable
     {
         foreach (var machine in world.Machines.Take(3))
         {
-            machine.Write(New);
+            machine.WriteCrontab(New);
             world.Run(20);
         }
 
-        Assert.Equal([10, 20, 30, 40, 50, 60], world.Seconds(Id));
+        Assert.Equal([10, 20, 30, 40, 50, 60], world.GetStartedSeconds(Id));
         Assert.Equal(["old", "old", "new", "new", "new", "new"], world.Starts.Select(start => start.Command));
-        Assert.Equal(["a", "b", "c"], world.Job(Id)!.Definition.Crontab!.Nodes.AsEnumerable());
+        Assert.Equal(["a", "b", "c"], world.FindJob(Id)!.Definition.Crontab!.Nodes.AsEnumerable());
     }
 
     [Fact]
@@ -41,20 +41,20 @@ public sealed class OnceLinesSpec : IDisposable
     {
         foreach (var machine in world.Machines.Take(3))
         {
-            machine.Write(Old with { Schedule = "8/10 * * * * *" });
+            machine.WriteCrontab(Old with { Schedule = "8/10 * * * * *" });
             world.Run(20);
         }
 
-        Assert.Equal([10, 20, 28, 38, 48, 58], world.Seconds(Id));
-        Assert.Equal(6, world.Job(Id)!.Counters.Succeeded);
+        Assert.Equal([10, 20, 28, 38, 48, 58], world.GetStartedSeconds(Id));
+        Assert.Equal(6, world.FindJob(Id)!.Counters.Succeeded);
     }
 
     [Fact]
     public void An_armed_attempt_whose_line_changed_moves_despite_a_failover()
     {
-        var armed = world.Machines.Single(machine => machine.Name == world.Job(Id)!.Open[0].Attempts[0].Id.Node);
+        var armed = world.Machines.Single(machine => machine.Name == world.FindJob(Id)!.Open[0].Attempts[0].Id.Node);
         world.Run(4.75);
-        armed.Write(New);
+        armed.WriteCrontab(New);
         world.Run(0.25);
         world.FailOver();
         world.Run(5);
@@ -62,13 +62,13 @@ public sealed class OnceLinesSpec : IDisposable
         var (id, command) = Assert.Single(world.Starts);
         Assert.Equal(("old", 2), (command, id.Number));
         Assert.NotEqual(armed.Name, id.Node);
-        Assert.Equal(Outcome.Succeeded, world.Job(Id)!.Last[0].Outcome);
+        Assert.Equal(Outcome.Succeeded, world.FindJob(Id)!.Last[0].Outcome);
     }
 
     [Fact]
     public void The_minority_version_becomes_active_when_the_majority_is_down()
     {
-        world.Machines[0].Write(New);
+        world.Machines[0].WriteCrontab(New);
         world.Run(10);
         world.Machines[1].LosePower();
         world.Machines[2].LosePower();
@@ -80,9 +80,9 @@ public sealed class OnceLinesSpec : IDisposable
     [Fact]
     public void Neither_a_failover_nor_a_restart_creates_a_revision()
     {
-        world.Machines[0].Write(New);
+        world.Machines[0].WriteCrontab(New);
         world.Run(10);
-        var revision = world.Job(Id)!.Revision;
+        var revision = world.FindJob(Id)!.Revision;
 
         world.FailOver();
         world.Run(15);
@@ -91,7 +91,7 @@ public sealed class OnceLinesSpec : IDisposable
         world.Machines[1].Start();
         world.Run(5);
 
-        Assert.Equal(revision, world.Job(Id)!.Revision);
+        Assert.Equal(revision, world.FindJob(Id)!.Revision);
     }
 
     [Fact]
@@ -99,7 +99,7 @@ public sealed class OnceLinesSpec : IDisposable
     {
         foreach (var (machine, outvoted) in world.Machines.Zip(["a", "c", ""]))
         {
-            machine.Write(New);
+            machine.WriteCrontab(New);
             world.Run(2);
             var reporting = world.Machines.Where(one => one.Problems.Any(text => text.Contains("another version is active", StringComparison.Ordinal)));
             Assert.Equal(outvoted, string.Concat(reporting.Select(one => one.Name)));
@@ -109,7 +109,7 @@ public sealed class OnceLinesSpec : IDisposable
     [Fact]
     public void A_node_in_a_different_time_zone_is_advised_to_set_CRON_TZ()
     {
-        world.Machines[0].Write(Old with { Zone = "Europe/Berlin" });
+        world.Machines[0].WriteCrontab(Old with { Zone = "Europe/Berlin" });
         world.Run(2);
 
         Assert.EndsWith("Set CRON_TZ in the file", Assert.Single(world.Machines[0].Problems));
@@ -118,12 +118,12 @@ public sealed class OnceLinesSpec : IDisposable
     [Fact]
     public void A_node_can_declare_only_its_own_lines_and_only_crontab_fields()
     {
-        var (once, plain) = (Old.On("a").Declared, (Old with { IsOnce = false }).On("b").Declared);
+        var (once, plain) = (Old.ToWatchedLine("a").DeclaredJob, (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob);
 
-        Assert.Null(WatchedJobs.Admit(plain, "a"));
-        Assert.Null(WatchedJobs.Admit(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a"));
-        Assert.Null(WatchedJobs.Admit(once with { Name = JobId.Of("payroll") }, "a"));
-        Assert.Null(WatchedJobs.Admit(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a"));
-        Assert.Equal(once, WatchedJobs.Admit(once with { Priority = 100, OnLost = OnLost.Rerun, Target = once.Target with { Nodes = null } }, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaration(plain, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Name = JobId.Of("payroll") }, "a"));
+        Assert.Null(WatchedJobs.SanitizeDeclaration(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a"));
+        Assert.Equal(once, WatchedJobs.SanitizeDeclaration(once with { Priority = 100, OnLost = OnLost.Rerun, Target = once.Target with { Nodes = null } }, "a"));
     }
 }

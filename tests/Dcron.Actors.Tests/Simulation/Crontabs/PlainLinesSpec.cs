@@ -21,36 +21,36 @@ public sealed class PlainLinesSpec : IDisposable
     public void Lines_run_after_an_offline_boot_and_upload_their_history_on_reconnect()
     {
         var vpn = new Line("vpn", "@reboot");
-        var a = world.Add("a", isOnline: false, Tick, vpn);
+        var a = world.AddMachine("a", isOnline: false, Tick, vpn);
         world.Run(202);
         a.SetOnline(true);
         world.Run(5);
 
-        Assert.Equal(20, world.Seconds(Id).Length);
-        Assert.Equal(20, world.Job(Id)!.Counters.Succeeded);
-        Assert.True(world.Job(Id)!.CreatedAt < CrontabWorld.Origin.AddSeconds(10));
-        Assert.Null(((ShellWork)world.Job(Id)!.Definition.Work).Stdin);
+        Assert.Equal(20, world.GetStartedSeconds(Id).Length);
+        Assert.Equal(20, world.FindJob(Id)!.Counters.Succeeded);
+        Assert.True(world.FindJob(Id)!.CreatedAt < CrontabWorld.Origin.AddSeconds(10));
+        Assert.Null(((ShellWork)world.FindJob(Id)!.Definition.Work).Stdin);
 
         world.Scheduler.Tell(new ClusterStarted());
         world.Run(2);
-        Assert.Equal([0], world.Seconds(vpn.IdOn("a")));
-        Assert.Equal((1, 0), (world.Job(vpn.IdOn("a"))!.Counters.Succeeded, world.Job(vpn.IdOn("a"))!.Open.Length));
+        Assert.Equal([0], world.GetStartedSeconds(vpn.IdOn("a")));
+        Assert.Equal((1, 0), (world.FindJob(vpn.IdOn("a"))!.Counters.Succeeded, world.FindJob(vpn.IdOn("a"))!.Open.Length));
     }
 
     [Fact]
     public void Even_a_renamed_line_repeats_nothing_when_a_reboot_sets_the_clock_back()
     {
-        var (a, renamed) = (world.Add("a", Tick), Tick with { Name = "renamed" });
+        var (a, renamed) = (world.AddMachine("a", Tick), Tick with { Name = "renamed" });
         world.Run(30);
         a.LosePower();
         a.ClockError = TimeSpan.FromSeconds(-25);
-        a.Write(Tick, renamed);
+        a.WriteCrontab(Tick, renamed);
         a.Start();
         world.Run(38);
 
-        Assert.Equal([10, 20, 30, 40], world.Seconds(Id));
-        Assert.Equal([40], world.Seconds(renamed.IdOn("a")));
-        Assert.Equal(Outcome.Lost, world.Job(Id)!.Last[1].Outcome);
+        Assert.Equal([10, 20, 30, 40], world.GetStartedSeconds(Id));
+        Assert.Equal([40], world.GetStartedSeconds(renamed.IdOn("a")));
+        Assert.Equal(Outcome.Lost, world.FindJob(Id)!.Last[1].Outcome);
     }
 
     [Theory]
@@ -60,16 +60,16 @@ public sealed class PlainLinesSpec : IDisposable
     [InlineData("no state", 10, new int[0])]
     public void Only_a_process_restart_catches_up_due_times_under_a_minute_old(string outage, int seconds, int[] expected)
     {
-        var a = world.Add("a", Tick);
+        var a = world.AddMachine("a", Tick);
         world.Run(5);
         if (outage == "reboot") a.LosePower();
         else a.Crash();
-        if (outage == "no state") a.Saved = null;
+        if (outage == "no state") a.SavedState = null;
         world.Run(seconds);
         a.Start(cronHasRun: outage == "cron");
         world.Run(3);
 
-        Assert.Equal(expected, world.Seconds(Id));
+        Assert.Equal(expected, world.GetStartedSeconds(Id));
     }
 
     [Theory]
@@ -78,18 +78,18 @@ public sealed class PlainLinesSpec : IDisposable
     [InlineData("20,40 10 * * *", 190, new int[0])]
     public void A_clock_jump_of_up_to_three_hours_runs_a_fixed_time_line_once(string schedule, int minutes, int[] expected)
     {
-        world.Add("a", Tick with { Schedule = schedule });
+        world.AddMachine("a", Tick with { Schedule = schedule });
         world.Run(2);
         world.Now = world.Now.AddMinutes(minutes);
         world.Run(3);
 
-        Assert.Equal(expected, world.Seconds(Id));
+        Assert.Equal(expected, world.GetStartedSeconds(Id));
     }
 
     [Fact]
     public void A_pause_is_pending_while_offline_and_survives_a_reboot_once_acknowledged()
     {
-        var a = world.Add("a", Tick);
+        var a = world.AddMachine("a", Tick);
         world.Run(2);
         a.SetOnline(false);
         Assert.Equal(["a"], Assert.IsType<JobReply.Accepted>(world.Ask(new JobCommand.Pause(Id, ""))).Unreached);
@@ -105,40 +105,40 @@ public sealed class PlainLinesSpec : IDisposable
         world.Ask(new JobCommand.Resume(Id));
         world.Run(10);
 
-        Assert.Equal([10, 50], world.Seconds(Id));
+        Assert.Equal([10, 50], world.GetStartedSeconds(Id));
     }
 
     [Fact]
     public void A_pause_that_the_node_cannot_save_takes_effect_but_is_not_acknowledged()
     {
-        world.Add("a", Tick).IsDiskFull = true;
+        world.AddMachine("a", Tick).IsDiskFull = true;
         world.Run(12);
 
         Assert.Equal(["a"], Assert.IsType<JobReply.Accepted>(world.Ask(new JobCommand.Pause(Id, ""))).Unreached);
         world.Run(20);
-        Assert.Equal([10], world.Seconds(Id));
+        Assert.Equal([10], world.GetStartedSeconds(Id));
     }
 
     [Fact]
     public void A_cluster_wide_pause_waits_for_the_nodes_and_names_unreachable_ones()
     {
-        world.Add("a", Tick);
-        var b = world.Add("b", Tick);
+        world.AddMachine("a", Tick);
+        var b = world.AddMachine("b", Tick);
         world.Run(2);
         b.SetOnline(false);
         List<object> answers = [];
 
-        world.Scheduler.Tell(new FollowPauses(PauseRules.None.With(new PauseRule(null, "", "", world.Now, null)), new Mailbox("pauses", answers.Add)));
+        world.Scheduler.Tell(new ApplyPauses(PauseRules.None.With(new PauseRule(null, "", "", world.Now, null)), new CallbackActorRef("pauses", answers.Add)));
         world.Run(12);
 
-        Assert.Equal(["b"], Assert.IsType<PausesFollowed>(Assert.Single(answers)).Unreached);
+        Assert.Equal(["b"], Assert.IsType<PausesApplied>(Assert.Single(answers)).Unreached);
         Assert.Equal("b", Assert.Single(world.Starts).Id.Node);
     }
 
     [Fact]
     public void A_drain_stops_all_lines_except_reboot_lines()
     {
-        var a = world.Add("a", Tick, new Line("vpn", "@reboot", "vpn"));
+        var a = world.AddMachine("a", Tick, new Line("vpn", "@reboot", "vpn"));
         world.Run(2);
         world.Scheduler.Tell(Drains.None.With(new Drain("a", "", "", world.Now)));
         world.Run(2);
@@ -152,7 +152,7 @@ public sealed class PlainLinesSpec : IDisposable
     [Fact]
     public void A_manual_run_counts_for_the_overlap_policy_and_can_be_killed_after_a_failover()
     {
-        world.Add("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
+        world.AddMachine("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
         world.Run(2);
         var run = Assert.IsType<JobReply.RunAccepted>(world.Ask(new JobCommand.Run(Id, "m1"))).Execution;
         world.FailOver();
@@ -163,82 +163,82 @@ public sealed class PlainLinesSpec : IDisposable
         world.Run(3);
 
         Assert.Equal(run, Assert.Single(world.Starts).Id.Execution);
-        Assert.Equal((run, Outcome.Cancelled), (world.Job(Id)!.Last[0].Execution, world.Job(Id)!.Last[0].Outcome));
+        Assert.Equal((run, Outcome.Cancelled), (world.FindJob(Id)!.Last[0].Execution, world.FindJob(Id)!.Last[0].Outcome));
     }
 
     [Fact]
     public void A_manual_run_that_does_not_reach_its_node_within_a_minute_never_starts()
     {
-        var a = world.Add("a", Tick with { Schedule = "@daily" });
+        var a = world.AddMachine("a", Tick with { Schedule = "@daily" });
         world.Run(2);
-        world.Tell(new JobCommand.Run(Id, "m1"));
+        world.SendCommand(new JobCommand.Run(Id, "m1"));
         a.SetOnline(false);
         world.Run(70);
         a.SetOnline(true);
         world.Run(3);
 
         Assert.Empty(world.Starts);
-        Assert.Equal(Outcome.Lost, Assert.Single(world.Job(Id)!.Last).Outcome);
+        Assert.Equal(Outcome.Lost, Assert.Single(world.FindJob(Id)!.Last).Outcome);
     }
 
     [Fact]
     public void Clients_cannot_change_what_a_line_runs()
     {
-        world.Add("a", Tick);
+        world.AddMachine("a", Tick);
         world.Run(2);
         JobCommand[] commands =
         [
-            new JobCommand.Put(world.Job(Id)!.Definition with { Crontab = null }),
+            new JobCommand.Put(world.FindJob(Id)!.Definition with { Crontab = null }),
             new JobCommand.Delete(Id),
             new JobCommand.Run(Id, "m1") { Overrides = RunOverrides.None with { Arguments = ["x"] } },
             new JobCommand.Backfill(Id, "b1", 1, world.Now, world.Now, [CrontabWorld.Origin], 1),
         ];
 
         Assert.All(commands, command => Assert.Contains("/etc/cron.d/app:1 on a", Assert.IsType<JobReply.Refused>(world.Ask(command)).Reason));
-        Assert.IsType<JobReply.Refused>(world.Ask(new JobCommand.Put(Tick.On("b").Job)));
+        Assert.IsType<JobReply.Refused>(world.Ask(new JobCommand.Put(Tick.ToWatchedLine("b").Job)));
     }
 
     [Fact]
     public void Nodes_redeclare_their_lines_after_a_restore_and_keep_their_pauses()
     {
         var paused = Tick with { Name = "paused" };
-        world.Add("a", Tick, paused);
+        world.AddMachine("a", Tick, paused);
         world.Run(12);
         world.Ask(new JobCommand.Pause(paused.IdOn("a"), "audit"));
         world.FailOver(restored: true);
         world.Run(10);
 
-        Assert.Equal("audit", world.Job(paused.IdOn("a"))!.Pause?.Reason);
-        Assert.Equal([10, 20], world.Seconds(Id));
-        Assert.Equal(1, world.Job(Id)!.Counters.Succeeded);
+        Assert.Equal("audit", world.FindJob(paused.IdOn("a"))!.Pause?.Reason);
+        Assert.Equal([10, 20], world.GetStartedSeconds(Id));
+        Assert.Equal(1, world.FindJob(Id)!.Counters.Succeeded);
     }
 
     [Fact]
     public void Jobs_of_an_absent_node_are_deleted_after_a_week_and_restored_on_return()
     {
-        var a = world.Add("a", Tick);
+        var a = world.AddMachine("a", Tick);
         world.Run(15);
         a.LosePower();
         for (var day = 0; day < 8; day++)
         {
-            Assert.Equal(CrontabWorld.Origin.AddSeconds(10), world.Job(Id)!.Cursor);
+            Assert.Equal(CrontabWorld.Origin.AddSeconds(10), world.FindJob(Id)!.Cursor);
             world.Now = world.Now.AddHours(23);
             world.Run(1);
         }
 
-        Assert.Null(world.Job(Id));
+        Assert.Null(world.FindJob(Id));
         a.Start();
         world.Run(2);
-        Assert.Equal(1, world.Job(Id)!.Counters.Succeeded);
+        Assert.Equal(1, world.FindJob(Id)!.Counters.Succeeded);
     }
 
     [Fact]
     public void A_node_that_stops_watching_loses_its_jobs()
     {
-        var a = world.Add("a", Tick, new Line("shared") { IsOnce = true });
+        var a = world.AddMachine("a", Tick, new Line("shared") { IsOnce = true });
         world.Run(11);
         a.Crash();
-        a.Watches = false;
+        a.WatchesCrontabs = false;
         a.Start();
         world.Run(3);
 
@@ -248,11 +248,11 @@ public sealed class PlainLinesSpec : IDisposable
     [Fact]
     public void A_line_cannot_replace_an_ordinary_job_with_the_same_name()
     {
-        world.Ask(new JobCommand.Put((Tick with { Schedule = "@daily" }).On("a").Job with { Crontab = null }));
-        var a = world.Add("a", Tick);
+        world.Ask(new JobCommand.Put((Tick with { Schedule = "@daily" }).ToWatchedLine("a").Job with { Crontab = null }));
+        var a = world.AddMachine("a", Tick);
         world.Run(12);
 
-        Assert.Equal((null, 0), (world.Job(Id)!.Definition.Crontab, world.Job(Id)!.Counters.Succeeded));
+        Assert.Equal((null, 0), (world.FindJob(Id)!.Definition.Crontab, world.FindJob(Id)!.Counters.Succeeded));
         Assert.Contains("another job has this line's name", Assert.Single(a.Problems));
     }
 }

@@ -20,10 +20,10 @@ internal static class CommandsPage
     {
         var terminal = new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
         var dcrond = new NodeSyntax(new Dictionary<string, string>(), TimeProvider.System).Root;
-        return string.Join('\n', [Introduction, .. Sections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"), .. Sections(dcrond, "dcrond")]);
+        return string.Join('\n', [Introduction, .. RenderSections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"), .. RenderSections(dcrond, "dcrond")]);
     }
 
-    private static List<string> Sections(Command command, string path)
+    private static List<string> RenderSections(Command command, string path)
     {
         List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
         // Indented lines are aligned columns, which only a fence preserves.
@@ -33,24 +33,24 @@ internal static class CommandsPage
         if (command is Verb verb) lines.AddRange(["```sh", verb.Example, "```", ""]);
         lines.AddRange(Markdown.Table(
             ["Argument or option", "Description"],
-            [.. command.Arguments.Where(argument => !argument.Hidden).Select(Row), .. command.Options.Where(option => !option.Hidden).Select(Row)]));
-        lines.AddRange(command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => Sections(inner, $"{path} {inner.Name}")));
+            [.. command.Arguments.Where(argument => !argument.Hidden).Select(RenderRow), .. command.Options.Where(option => !option.Hidden).Select(RenderRow)]));
+        lines.AddRange(command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => RenderSections(inner, $"{path} {inner.Name}")));
         return lines;
     }
 
-    private static string Row(Argument argument)
+    private static string RenderRow(Argument argument)
     {
         var name = argument.Arity.MaximumNumberOfValues > 1 ? argument.Name + "..." : argument.Name;
         return Markdown.Row(Markdown.Code(argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name), Markdown.Text(argument.Description));
     }
 
-    private static string Row(Option option)
+    private static string RenderRow(Option option)
     {
         var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Order(StringComparer.Ordinal).Append(option.Name));
         var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
         var value = isSwitch ? "" : " " + (option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant());
-        var standard = !isSwitch && option.HasDefaultValue && option.GetDefaultValue() is (string or ValueType) and var given ? $"{given}" : "";
-        var notes = (option.Required ? " (required)" : "") + (standard.Length > 0 ? $" (default: {Markdown.Code(standard)})" : "");
+        var defaultValue = !isSwitch && option.HasDefaultValue && option.GetDefaultValue() is (string or ValueType) and var given ? $"{given}" : "";
+        var notes = (option.Required ? " (required)" : "") + (defaultValue.Length > 0 ? $" (default: {Markdown.Code(defaultValue)})" : "");
         return Markdown.Row(Markdown.Code(names + value), Markdown.Text(option.Description) + notes);
     }
 }

@@ -31,17 +31,17 @@ internal static partial class MetricsPage
     {
         var calls = (
             from file in Page.Files("src", "*.cs")
-            from Match call in Instrument().Matches(Page.Of(file).Text)
+            from Match call in Instrument().Matches(Page.Load(file).Text)
             select (File: Path.GetFileName(file), Call: call)).ToLookup(found => found.File, found => found.Call);
         Assert.Equal(calls.Select(file => file.Key).Order(), Reporters.SelectMany(reporter => reporter.Files).Order());
 
         List<string> lines = [Introduction];
         foreach (var (heading, files) in Reporters)
-            lines.AddRange([$"## {heading}", "", .. Markdown.Table(["Metric", "Type", "Description"], [.. files.SelectMany(file => calls[file]).Select(Row)])]);
+            lines.AddRange([$"## {heading}", "", .. Markdown.Table(["Metric", "Type", "Description"], [.. files.SelectMany(file => calls[file]).Select(RenderRow)])]);
         return string.Join('\n', lines);
     }
 
-    private static string Row(Match call)
+    private static string RenderRow(Match call)
     {
         Assert.True(call.Groups["description"].Success, $"Cannot read the name, unit and description of {call.Value}.");
         var type = call.Groups["kind"].Value switch { "Counter" => "counter", "Histogram" => "histogram", _ => "gauge" };

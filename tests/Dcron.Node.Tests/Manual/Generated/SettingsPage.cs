@@ -26,7 +26,7 @@ internal static partial class SettingsPage
         public string Group => string.Join('.', Path.Split('.').Take(2));
     }
 
-    public static IEnumerable<Entry> Entries() => Sources.SelectMany(source => Read(Page.Of(source).Text));
+    public static IEnumerable<Entry> Entries() => Sources.SelectMany(source => Read(Page.Load(source).Text));
 
     public static string Render()
     {
@@ -36,15 +36,15 @@ internal static partial class SettingsPage
             lines.AddRange([$"## {group.Key}", ""]);
             var described = group.Where(entry => entry.Description.Length > 0).ToLookup(entry => entry.IsSection && entry.Path == group.Key);
             lines.AddRange(described[true].SelectMany(section => new[] { Describe(section), "" }));
-            lines.AddRange(Markdown.Table(["Setting", "Default", "Description"], [.. described[false].GroupBy(SharedComment).Select(Row)]));
+            lines.AddRange(Markdown.Table(["Setting", "Default", "Description"], [.. described[false].GroupBy(GetRowKey).Select(RenderRow)]));
         }
 
         return string.Join('\n', lines);
     }
 
-    private static (string Section, string Description) SharedComment(Entry entry) => (entry.Path[..entry.Path.LastIndexOf('.')], entry.Description);
+    private static (string Section, string Description) GetRowKey(Entry entry) => (entry.Path[..entry.Path.LastIndexOf('.')], entry.Description);
 
-    private static string Row(IEnumerable<Entry> entries) => Markdown.Row(
+    private static string RenderRow(IEnumerable<Entry> entries) => Markdown.Row(
         string.Join("<br>", entries.Select(entry => entry.IsSection ? $"**{entry.Path}**" : Markdown.Code(entry.Path))),
         string.Join("<br>", entries.Select(entry => entry.Default is { } value ? Markdown.Code(value) : "")),
         Describe(entries.First()));
@@ -74,18 +74,18 @@ internal static partial class SettingsPage
             }
             else
             {
-                foreach (var (key, value) in Assignments(line))
+                foreach (var (key, value) in ParseAssignments(line))
                     yield return new Entry($"{sections.Peek()}.{key}", value, comment);
             }
         }
     }
 
-    private static IEnumerable<(string Key, string Value)> Assignments(string line)
+    private static IEnumerable<(string Key, string Value)> ParseAssignments(string line)
     {
         if (InlineSection().Match(line) is not { Success: true } section) return [(line.Split(" = ")[0], line.Split(" = ", 2)[1])];
 
         var (name, body) = (section.Groups["name"].Value, section.Groups["body"].Value.Trim());
-        return body.Length == 0 ? [(name, "{}")] : body.Split(", ").SelectMany(Assignments).Select(inner => ($"{name}.{inner.Key}", inner.Value));
+        return body.Length == 0 ? [(name, "{}")] : body.Split(", ").SelectMany(ParseAssignments).Select(inner => ($"{name}.{inner.Key}", inner.Value));
     }
 
     [GeneratedRegex(@"^(?<name>[\w.-]+) \{(?<body>.*)\}$", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 10_000)]

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Packages.Archives;
 public sealed class ArchivesSpec
 {
     // Hex patterns that identify a platform in an executable's header: the file format and processor, or the loader.
-    private static readonly Dictionary<string, string> Marks = new()
+    private static readonly Dictionary<string, string> HeaderPatterns = new()
     {
         ["linux-x64"] = Convert.ToHexString("ld-linux-x86-64"u8),
         ["linux-arm64"] = Convert.ToHexString("ld-linux-aarch64"u8),
@@ -19,7 +19,7 @@ public sealed class ArchivesSpec
     [Fact]
     public async Task Each_archive_has_the_executables_of_its_platform_and_their_dependencies()
     {
-        var zips = Directory.GetFiles(await Packed.PackagesAsync(), "dcron-?.*.zip");
+        var zips = Directory.GetFiles(await BuiltPackages.GetPackagesDirectoryAsync(), "dcron-?.*.zip");
         Assert.NotEmpty(zips);
         foreach (var file in zips)
         {
@@ -35,7 +35,7 @@ public sealed class ArchivesSpec
                 var head = new byte[2048];
                 await using var content = await program.OpenAsync();
                 await content.ReadExactlyAsync(head);
-                Assert.Matches(Marks[Path.GetFileNameWithoutExtension(file).Split('-', 3)[2]], Convert.ToHexString(head));
+                Assert.Matches(HeaderPatterns[Path.GetFileNameWithoutExtension(file).Split('-', 3)[2]], Convert.ToHexString(head));
             }
         }
     }
@@ -44,13 +44,13 @@ public sealed class ArchivesSpec
     public async Task The_man_pages_list_the_commands_and_render_without_groff_warnings()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It takes groff.");
-        await using var zip = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"dcron-?.*-{RuntimeInformation.RuntimeIdentifier}.zip"));
+        await using var zip = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"dcron-?.*-{RuntimeInformation.RuntimeIdentifier}.zip"));
         using var scratch = new Scratch();
 
-        Assert.Matches("(?s)dcron crontab import FILE.*--timezone ZONE.*import --system /etc/crontab", await ShownAsync("dcron.1.gz"));
-        Assert.Matches("(?s)--config FILE.*dcrond join ADDRESS TOKEN", await ShownAsync("dcrond.8.gz"));
+        Assert.Matches("(?s)dcron crontab import FILE.*--timezone ZONE.*import --system /etc/crontab", await RenderManPageAsync("dcron.1.gz"));
+        Assert.Matches("(?s)--config FILE.*dcrond join ADDRESS TOKEN", await RenderManPageAsync("dcrond.8.gz"));
 
-        async Task<string> ShownAsync(string page)
+        async Task<string> RenderManPageAsync(string page)
         {
             await zip.Entries.Single(entry => entry.Name == page).ExtractToFileAsync(scratch.PathOf(page));
             var shown = await new Command("sh", "-c", $"zcat {page} | groff -k -man -ww -Tutf8 -P-cbou") { Folder = scratch.Folder }.RunAsync();

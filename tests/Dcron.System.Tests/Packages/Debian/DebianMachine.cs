@@ -5,10 +5,10 @@ namespace Dcron.SystemTests.Packages.Debian;
 /// <summary>A new, minimal Debian with the packages in /media: dcron.deb, dcron-cron.deb and connectors.deb.</summary>
 internal static class DebianMachine
 {
-    private static readonly string[] OfRoot = ["PATH=/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "container=test"];
+    private static readonly string[] RootEnvironment = ["PATH=/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "container=test"];
 
     private static readonly Lazy<Task> Bootstrapped = new(() =>
-        new Command("bash", "tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh") { Patience = TimeSpan.FromMinutes(15) }.OutputAsync());
+        new Command("bash", "tests/Dcron.System.Tests/Packages/Debian/bootstrap.sh") { ExitTimeout = TimeSpan.FromMinutes(15) }.OutputAsync());
 
     /// <param name="more">A shell command that adds files. It runs in the machine's root directory.</param>
     public static async Task<Sandbox> WithSystemdAsync(string more = "")
@@ -32,10 +32,10 @@ internal static class DebianMachine
         var architecture = (await new Command("dpkg", "--print-architecture").OutputAsync()).Trim();
         return new Sandbox($"""
             tar -xf '{Repository.PathOf("artifacts/debian.tar")}'
-            cp '{await Packed.PackageAsync($"dcron_*_{architecture}.deb")}' media/dcron.deb
-            cp '{await Packed.PackageAsync($"dcron-connectors_*_{architecture}.deb")}' media/connectors.deb
-            cp '{await Packed.PackageAsync($"dcron-cron_*_{architecture}.deb")}' media/dcron-cron.deb
+            cp '{await BuiltPackages.FindPackageAsync($"dcron_*_{architecture}.deb")}' media/dcron.deb
+            cp '{await BuiltPackages.FindPackageAsync($"dcron-connectors_*_{architecture}.deb")}' media/connectors.deb
+            cp '{await BuiltPackages.FindPackageAsync($"dcron-cron_*_{architecture}.deb")}' media/dcron-cron.deb
             {more}
-            """, OfRoot, program);
+            """, RootEnvironment, program);
     }
 }

@@ -7,7 +7,7 @@ namespace Dcron.SystemTests.Packages.Image;
 /// <summary>Runs the image under runc, with a read-only root, a volume, /app, no capabilities and only a loopback network.</summary>
 internal sealed class Container : IAsyncDisposable
 {
-    private const UnixFileMode ForAll = (UnixFileMode)0b111_111_111;
+    private const UnixFileMode FullAccess = (UnixFileMode)0b111_111_111;
 
     private readonly Scratch scratch = new();
     private readonly string name = $"dcron-test-{Guid.NewGuid():N}";
@@ -34,7 +34,7 @@ internal sealed class Container : IAsyncDisposable
         foreach (var destination in (string[])["/var/lib/dcron", "/tmp", "/app"])
         {
             var source = Directory.CreateDirectory(scratch.PathOf(Path.GetFileName(destination)));
-            if (!OperatingSystem.IsWindows()) source.UnixFileMode = ForAll;
+            if (!OperatingSystem.IsWindows()) source.UnixFileMode = FullAccess;
             string[] options = ["bind", destination == "/app" ? "ro" : "rw"];
             mounts.Add(JsonSerializer.SerializeToNode(new { destination, source = source.FullName, options }));
         }
@@ -43,7 +43,7 @@ internal sealed class Container : IAsyncDisposable
     }
 
     /// <summary>The directory that is mounted at /app.</summary>
-    public string App => scratch.PathOf("app");
+    public string AppDirectory => scratch.PathOf("app");
 
     private string[] Entrypoint { get; }
 

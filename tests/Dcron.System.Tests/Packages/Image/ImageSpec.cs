@@ -11,7 +11,7 @@ public sealed class ImageSpec
     {
         Sandbox.SkipUnlessPossible();
         using var layout = new Scratch(inMemory: true);
-        await new Command("tar", "-xf", await Packed.PackageAsync("dcron-*.oci.tar"), "-C", layout.Folder).OutputAsync();
+        await new Command("tar", "-xf", await BuiltPackages.FindPackageAsync("dcron-*.oci.tar"), "-C", layout.Folder).OutputAsync();
         var image = Read("manifest.json")[0]!;
         var config = Read((string)image["Config"]!)["config"]!;
         string[] health = [.. config["Healthcheck"]!["Test"]!.AsArray().GetValues<string>().Skip(1)];
@@ -30,10 +30,10 @@ public sealed class ImageSpec
     private static async Task RunCrontabAsync(string bundle, string[] health, string stopSignal)
     {
         await using var container = new Container(bundle);
-        var crontab = Path.Combine(container.App, "crontab");
+        var crontab = Path.Combine(container.AppDirectory, "crontab");
         await File.WriteAllTextAsync(crontab, "not a crontab\n");
         var node = await container.StartAsync("--crontab", "/app/crontab");
-        await node.SaysAsync("is not ready until its crontab has a valid line");
+        await node.WaitForOutputAsync("is not ready until its crontab has a valid line");
         Assert.Equal(1, (await container.Exec(health).RunAsync()).ExitCode);
 
         await File.WriteAllTextAsync(crontab, """
@@ -41,9 +41,9 @@ public sealed class ImageSpec
             @every 1s echo "user $(id -u) under $(cat /proc/1/comm)"; touch /usr/file; until [ -e /tmp/go ]; do sleep 0.2; done; echo drained
 
             """);
-        await node.SaysAsync("user 10001 under dcrond");
-        await node.SaysAsync("Read-only file system");
-        await node.SaysAsync("dcron is ready");
+        await node.WaitForOutputAsync("user 10001 under dcrond");
+        await node.WaitForOutputAsync("Read-only file system");
+        await node.WaitForOutputAsync("dcron is ready");
         await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
 
         // Process 1 inherits the orphan. A zombie would keep its entry in /proc.
@@ -51,20 +51,20 @@ public sealed class ImageSpec
         await Until.SeenAsync("the orphan to be reaped", container.Exec("test", "-e", $"/proc/{orphan}").RunAsync, ended => ended.ExitCode == 1);
 
         await container.SignalAsync(stopSignal);
-        await node.SaysAsync("is still running (/app/crontab:2)");
+        await node.WaitForOutputAsync("is still running (/app/crontab:2)");
         await container.Exec("touch", "/tmp/go").RunAsync();
-        var ended = await node.EndAsync();
-        Assert.True(ended.ExitCode == 0, ended.Said);
+        var ended = await node.WaitForExitAsync();
+        Assert.True(ended.ExitCode == 0, ended.CombinedOutput);
         Assert.Matches("(?s)drained.*dcrond has stopped", ended.Output);
     }
 
     private static async Task RunSecuredNodeAsync(string bundle, string[] health)
     {
         await using var container = new Container(bundle, user: 54321);
-        var manual = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal));
-        var init = await (await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])).EndAsync();
-        Assert.True(init.ExitCode == 0, init.Said);
-        await (await container.StartAsync()).SaysAsync("dcron is ready");
+        var manual = Manual.ReadCodeBlocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal));
+        var init = await (await container.StartAsync(["init", .. manual.Split(" init ")[1].Split('\n')[0].Split(' ')])).WaitForExitAsync();
+        Assert.True(init.ExitCode == 0, init.CombinedOutput);
+        await (await container.StartAsync()).WaitForOutputAsync("dcron is ready");
         await Until.SeenAsync("the health check to pass", container.Exec(health).RunAsync, ended => ended.ExitCode == 0);
 
         var output = await container.Exec("bash", "-ec", """

@@ -15,8 +15,8 @@ public sealed partial class PluginSpec
     [InlineData("net10.0")]
     public async Task The_package_has_the_assembly_XML_docs_and_symbols_for_each_framework(string framework)
     {
-        await using var package = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.nupkg"));
-        await using var symbols = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.snupkg"));
+        await using var package = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg"));
+        await using var symbols = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"{Name}.*.snupkg"));
 
         Assert.NotNull(package.GetEntry($"lib/{framework}/{Name}.dll"));
         Assert.NotNull(package.GetEntry($"lib/{framework}/{Name}.xml"));
@@ -26,7 +26,7 @@ public sealed partial class PluginSpec
     [Fact]
     public async Task The_package_has_a_readme_a_license_and_a_description()
     {
-        await using var package = await ZipFile.OpenReadAsync(await Packed.PackageAsync($"{Name}.*.nupkg"));
+        await using var package = await ZipFile.OpenReadAsync(await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg"));
         await using var nuspec = await package.GetEntry($"{Name}.nuspec")!.OpenAsync();
         var fields = (await XDocument.LoadAsync(nuspec, LoadOptions.None, CancellationToken.None)).Descendants().ToLookup(e => e.Name.LocalName, e => e.Value);
 
@@ -40,40 +40,40 @@ public sealed partial class PluginSpec
     public async Task The_readme_examples_work_in_a_new_project()
     {
         using var scratch = new Scratch(inMemory: true);
-        var package = await Packed.PackageAsync($"{Name}.*.nupkg");
+        var package = await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg");
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("package"));
         var (open, guarded) = (NextUrl(), NextUrl());
-        await using var etcd = Etcd(open, scratch.PathOf("open"));
-        await using var withUsers = Etcd(guarded, scratch.PathOf("guarded"));
+        await using var etcd = StartEtcd(open, scratch.PathOf("open"));
+        await using var withUsers = StartEtcd(guarded, scratch.PathOf("guarded"));
 
         var around = (await File.ReadAllTextAsync(Repository.PathOf("tests/Dcron.System.Tests/Packages/NuGet/Consumer.cs.txt"))).Split("SNIPPET");
-        var snippets = Manual.Blocks(scratch.PathOf("package/README.md"), "csharp")
+        var snippets = Manual.ReadCodeBlocks(scratch.PathOf("package/README.md"), "csharp")
             .Select(text => Endpoints().Replace(text, $"[\"{(text.Contains("Credentials", StringComparison.Ordinal) ? guarded : open)}\"]")).ToList();
         Assert.Equal(around.Length - 1, snippets.Count);
         Directory.CreateDirectory(scratch.PathOf("project"));
         await File.WriteAllTextAsync(scratch.PathOf("project/Program.cs"), string.Concat(around.Zip(snippets.Append(""), (own, theirs) => own + theirs)));
-        await File.WriteAllTextAsync(scratch.PathOf("project/Orders.csproj"), ProjectWith(package));
-        await Outside.DotnetAsync(scratch, "build", "--output", "out");
+        await File.WriteAllTextAsync(scratch.PathOf("project/Orders.csproj"), CreateProjectFile(package));
+        await ConsumerProject.DotnetAsync(scratch, "build", "--output", "out");
 
-        await Task.WhenAll(etcd.SaysAsync("ready to serve client requests"), withUsers.SaysAsync("ready to serve client requests"));
+        await Task.WhenAll(etcd.WaitForOutputAsync("ready to serve client requests"), withUsers.WaitForOutputAsync("ready to serve client requests"));
         await new Command("sh", "-ec", $$"""
             ask() { until etcdctl --endpoints {{guarded}} "$@" 2>&1 | grep -Ei 'created|granted|enabled|already|name is empty'; do sleep 1; done; }
             for user in root orders; do ask user add $user:secret; ask user grant-role $user root; done
             ask auth enable
             """).OutputAsync();
         await using var program = new Command("dotnet", "Orders.dll") { Folder = scratch.PathOf("project/out") }.Start();
-        await program.SaysAsync("read Ordered { What = tea }");
-        Assert.Matches("(?s)stored tea.*stored cake.*stored milk", program.Said);
+        await program.WaitForOutputAsync("read Ordered { What = tea }");
+        Assert.Matches("(?s)stored tea.*stored cake.*stored milk", program.CombinedOutput);
     }
 
     private static string NextUrl() => $"http://127.0.0.1:{FreePorts.Next()}";
 
-    private static RunningCommand Etcd(string url, string folder) => new Command(
+    private static RunningCommand StartEtcd(string url, string folder) => new Command(
         "etcd", "--data-dir", folder, "--listen-client-urls", url, "--advertise-client-urls", url, "--listen-peer-urls", NextUrl(),
         "--bcrypt-cost", "4").Start();
 
     // The plugin's dependencies come from the machine's NuGet cache where possible.
-    private static string ProjectWith(string package) => $"""
+    private static string CreateProjectFile(string package) => $"""
         <Project Sdk="Microsoft.NET.Sdk.Worker">
           <PropertyGroup>
             <TargetFramework>net8.0</TargetFramework>
@@ -83,7 +83,7 @@ public sealed partial class PluginSpec
             <RunAnalyzers>false</RunAnalyzers>
             <NuGetAudit>false</NuGetAudit>
             <RestoreAdditionalProjectSources>{Path.GetDirectoryName(package)}</RestoreAdditionalProjectSources>
-            <RestoreAdditionalProjectFallbackFolders>{MachinesCache()}</RestoreAdditionalProjectFallbackFolders>
+            <RestoreAdditionalProjectFallbackFolders>{GetNuGetCachePath()}</RestoreAdditionalProjectFallbackFolders>
           </PropertyGroup>
           <ItemGroup>
             <PackageReference Include="{Name}" Version="{Path.GetFileNameWithoutExtension(package)[(Name.Length + 1)..]}" />
@@ -92,7 +92,7 @@ public sealed partial class PluginSpec
         </Project>
         """;
 
-    private static string MachinesCache() =>
+    private static string GetNuGetCachePath() =>
         JsonNode.Parse(File.ReadAllText(Repository.PathOf("tests/Dcron.System.Tests/obj/project.assets.json")))!["packageFolders"]!.AsObject().First().Key;
 
     [GeneratedRegex("""\["https?://etcd[^\]]*\]""", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]

@@ -10,7 +10,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     public static readonly string AllUpgraded = $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
 
     // Long timeouts, so that a busy machine causes no downed node and no skipped due time.
-    private static readonly string[] Patient =
+    private static readonly string[] LongTimeoutSettings =
     [
         TestNode.ToleratesPauses, "akka.coordinated-shutdown.default-phase-timeout=30s",
         "akka.coordinated-shutdown.phases.cluster-exiting.timeout=1m", "dcron.node.drain-timeout=2m", "dcron.scheduler.no-node-grace=5m",
@@ -18,7 +18,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     ];
 
     // These processes are too short-lived to benefit from tiered recompilation.
-    private static readonly Dictionary<string, string?> Thrifty = new()
+    private static readonly Dictionary<string, string?> RuntimeTuning = new()
     {
         ["DOTNET_TieredPGO"] = "0", ["DOTNET_TC_CallCountThreshold"] = "ffff", ["DOTNET_gcServer"] = "0", ["DOTNET_gcConcurrent"] = "0",
     };
@@ -31,7 +31,7 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public string Name => name;
 
-    public string Data => scratch.Folder;
+    public string DataDirectory => scratch.Folder;
 
     public NodeApi Api { get; private set; } = new(FreePorts.Next());
 
@@ -45,32 +45,32 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 
     public string Log => string.Concat(nodes.Select(node => node.Log));
 
-    public static Task<string> TodayAsync() => Packed.LayoutAsync("linux-x64");
+    public static Task<string> GetCurrentReleaseAsync() => BuiltPackages.GetLayoutDirectoryAsync("linux-x64");
 
-    private string[] Own =>
+    private string[] NodeSettings =>
     [
-        $"dcron.node.name={name}", $"dcron.data-dir={Data}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={Api.Port}",
-        "dcron.log.format=text", "dcron.scheduler.partitions=2", .. Patient,
+        $"dcron.node.name={name}", $"dcron.data-dir={DataDirectory}", $"akka.remote.dot-netty.tcp.port={port}", $"dcron.http.port={Api.Port}",
+        "dcron.log.format=text", "dcron.scheduler.partitions=2", .. LongTimeoutSettings,
     ];
 
-    public Command Node(string release, params string[] settings) => store is null
-        ? Dcrond(release, ["--config", Path.Combine(Data, "node.conf")], settings)
-        : Dcrond(release, ["--config", Path.Combine(release, "hocon", store.Config)], [.. Own, .. store.Settings, .. settings]);
+    public Command CreateNodeCommand(string release, params string[] settings) => store is null
+        ? Dcrond(release, ["--config", Path.Combine(DataDirectory, "node.conf")], settings)
+        : Dcrond(release, ["--config", Path.Combine(release, "hocon", store.Config)], [.. NodeSettings, .. store.Settings, .. settings]);
 
     /// <summary>Runs <c>init</c> or <c>join</c>, and returns its output. The node gets its name as the tag <c>name</c>.</summary>
     public Task<string> SetUpAsync(string release, string[] verb, string[] settings)
     {
         string[] etcd = [$"dcron.store.etcd.client-port={FreePorts.Next()}", $"dcron.store.etcd.peer-port={FreePorts.Next()}"];
-        return Dcrond(release, [.. verb, "--address", "127.0.0.1"], [.. Own, .. etcd, $"dcron.node.tags.name={name}", .. settings]).OutputAsync();
+        return Dcrond(release, [.. verb, "--address", "127.0.0.1"], [.. NodeSettings, .. etcd, $"dcron.node.tags.name={name}", .. settings]).OutputAsync();
     }
 
     /// <summary>Makes the API client and the command line use HTTPS and this token.</summary>
-    public void Authenticate(string token) => (Token, Api) = (token, Api.Secured(Path.Combine(Data, "trust", "authorities.pem"), token));
+    public void Authenticate(string token) => (Token, Api) = (token, Api.WithTls(Path.Combine(DataDirectory, "trust", "authorities.pem"), token));
 
     public Task StartAsync(string release, params string[] settings)
     {
         Release = release;
-        nodes.Add(new TestNode(name, new HttpClient(), Node(release, settings)));
+        nodes.Add(new TestNode(name, new HttpClient(), CreateNodeCommand(release, settings)));
         return nodes[^1].UntilLoggedAsync("dcron is ready");
     }
 
@@ -81,22 +81,22 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
         Assert.True(exitCode == 0, $"{name} ended with {exitCode}");
     }
 
-    public async Task<Ended> DcronAsync(params string[] arguments)
+    public async Task<ProcessResult> DcronAsync(params string[] arguments)
     {
-        var variables = new Dictionary<string, string?> { ["DCRON_ENDPOINT"] = Api.Url, ["DCRON_TOKEN"] = Token, ["XDG_CONFIG_HOME"] = Data };
-        return await new Command(Path.Combine(await TodayAsync(), "dcron"), [.. arguments, "--timeout", "2m"]) { Variables = variables }.RunAsync();
+        var variables = new Dictionary<string, string?> { ["DCRON_ENDPOINT"] = Api.Url, ["DCRON_TOKEN"] = Token, ["XDG_CONFIG_HOME"] = DataDirectory };
+        return await new Command(Path.Combine(await GetCurrentReleaseAsync(), "dcron"), [.. arguments, "--timeout", "2m"]) { Variables = variables }.RunAsync();
     }
 
     /// <summary>Runs <c>dcron</c>, asserts that it succeeds, and returns its output.</summary>
-    public async Task<string> DoAsync(params string[] arguments)
+    public async Task<string> DcronOutputAsync(params string[] arguments)
     {
         var ended = await DcronAsync(arguments);
-        Assert.True(ended.ExitCode == 0, $"dcron {string.Join(' ', arguments)}: {ended.Said}");
+        Assert.True(ended.ExitCode == 0, $"dcron {string.Join(' ', arguments)}: {ended.CombinedOutput}");
         return ended.Output;
     }
 
-    public Task DoctorSaysAsync(params string[] all) =>
-        Until.SeenAsync($"doctor to say {string.Join(" and ", all)}", () => DcronAsync("doctor"), doctor => all.All(doctor.Said.Contains));
+    public Task UntilDoctorReportsAsync(params string[] all) =>
+        Until.SeenAsync($"doctor to say {string.Join(" and ", all)}", () => DcronAsync("doctor"), doctor => all.All(doctor.CombinedOutput.Contains));
 
     /// <summary>Retries until the request succeeds, for example after a failover. The request must be safe to repeat.</summary>
     public Task<string> SendAsync(HttpMethod method, string path, string? json = null) =>
@@ -113,6 +113,6 @@ internal sealed class Machine(string name, Store? store) : IAsyncDisposable
     private Command Dcrond(string release, string[] arguments, string[] settings) =>
         new(Path.Combine(release, "dcrond"), [.. arguments, .. settings.SelectMany(setting => new[] { "--set", setting })])
         {
-            Variables = new(Thrifty) { ["XDG_CONFIG_HOME"] = Data },
+            Variables = new(RuntimeTuning) { ["XDG_CONFIG_HOME"] = DataDirectory },
         };
 }

@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Packages.Upgrades;
 internal sealed class OldRelease
 {
     // Disables analysis and documentation, so that a newer SDK's warning or a new advisory cannot break the build of a released commit.
-    private static readonly string[] CheapBuild =
+    private static readonly string[] BuildOptions =
     [
         "-p:RunAnalyzers=false", "-p:EnforceCodeStyleInBuild=false", "-p:TreatWarningsAsErrors=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false",
         "-p:GenerateDocumentationFile=false", "-p:ProduceReferenceAssembly=false",
@@ -27,7 +27,7 @@ internal sealed class OldRelease
     private string Commit { get; }
 
     /// <summary>Returns the directory with a framework-dependent dcrond. Skips the test if the clone lacks the commit.</summary>
-    public async Task<string> FolderAsync()
+    public async Task<string> GetDirectoryAsync()
     {
         var folder = await built.Value;
         Assert.SkipWhen(folder is null, $"This clone lacks commit {Commit}, from which release {Version} is built. 'git fetch --unshallow' gets it.");
@@ -47,8 +47,8 @@ internal sealed class OldRelease
         try
         {
             var publish = new Command(
-                "dotnet", ["publish", "src/Dcron.Node", "--configuration", "Release", "--output", part, "--verbosity", "quiet", "-m:1", .. CheapBuild]);
-            await (publish with { Folder = source.Folder, Patience = TimeSpan.FromMinutes(20) }).OutputAsync();
+                "dotnet", ["publish", "src/Dcron.Node", "--configuration", "Release", "--output", part, "--verbosity", "quiet", "-m:1", .. BuildOptions]);
+            await (publish with { Folder = source.Folder, ExitTimeout = TimeSpan.FromMinutes(20) }).OutputAsync();
             if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(part, published);
             Directory.Move(part, kept);
         }

@@ -10,7 +10,7 @@ public sealed class RollingUpgradeOnPostgreSqlSpec() : RollingUpgrade(Store.Post
 public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLifetime
 {
     // Makes current nodes compress the history as soon as the storage format allows it.
-    private const string Packs = "dcron.history.pack-above=0";
+    private const string CompressHistorySetting = "dcron.history.pack-above=0";
 
     // The web server accounts for much of the startup time.
     private const string NoApi = "akka.cluster.roles=scheduler,executor";
@@ -28,51 +28,51 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
     [Fact]
     public async Task Rolling_upgrade_rollback_and_second_upgrade_lose_or_duplicate_no_run()
     {
-        var (old, today) = (await OldRelease.First.FolderAsync(), await Machine.TodayAsync());
+        var (old, today) = (await OldRelease.First.GetDirectoryAsync(), await Machine.GetCurrentReleaseAsync());
         await StartAsync(a, old, $"akka.cluster.seed-nodes={a.Seed}");
         await PutJobsAsync();
         await Task.WhenAll(StartAsync(b, old, NoApi), StartAsync(c, old, NoApi));
 
         // A node with nothing armed stops at once, even while its first order is being written. That attempt is Lost if the node is gone first.
-        await Task.WhenAll(ticks.RunsAsync(null, b), ticks.RunsAsync(null, c));
+        await Task.WhenAll(ticks.UntilNextRunAsync(null, b), ticks.UntilNextRunAsync(null, c));
         var from = Ticks.Now + 1;
 
         // No old scheduler accepts links, so the current executor falls back to joining as a member.
         if (withExecutor)
         {
             await StartAsync(worker, today, "akka.cluster.roles=executor");
-            await ticks.RunsAsync(null, worker);
+            await ticks.UntilNextRunAsync(null, worker);
         }
 
-        await ReplaceAsync(c, today, Packs, "dcron.cluster.keep-way-back=on");
-        await c.DoctorSaysAsync($"{OldRelease.First.Version} on a, b", "Storage format 1", "format 2 is held back by");
+        await SwitchReleaseAsync(c, today, CompressHistorySetting, "dcron.cluster.keep-way-back=on");
+        await c.UntilDoctorReportsAsync($"{OldRelease.First.Version} on a, b", "Storage format 1", "format 2 is held back by");
         Assert.Contains("Finish the upgrade first", (await c.DcronAsync("backup", "create", "-")).Errors);
-        await ReplaceAsync(b, today, Packs, NoApi);
-        await ReplaceAsync(a, today, Packs);
+        await SwitchReleaseAsync(b, today, CompressHistorySetting, NoApi);
+        await SwitchReleaseAsync(a, today, CompressHistorySetting);
         await Until.SeenAsync("a list of members in the store", () => a.Api.GetAsync("/api/cluster"), cluster => cluster["membership"] is not null);
-        await WriteMuchAsync(a, scheduler: c);
-        await a.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 1", "format 2 is held back by c");
+        await WriteLargeJournalEntriesAsync(a, scheduler: c);
+        await a.UntilDoctorReportsAsync(Machine.AllUpgraded, "Storage format 1", "format 2 is held back by c");
 
         // Once c is rolled back, only the old members' presence stops b from writing a format that they cannot read.
-        await ReplaceAsync(a, old);
-        await ReplaceAsync(c, old, NoApi);
-        await WriteMuchAsync(a, scheduler: b);
-        await ReplaceAsync(b, old, NoApi);
-        await WriteMuchAsync(a, scheduler: a);
+        await SwitchReleaseAsync(a, old);
+        await SwitchReleaseAsync(c, old, NoApi);
+        await WriteLargeJournalEntriesAsync(a, scheduler: b);
+        await SwitchReleaseAsync(b, old, NoApi);
+        await WriteLargeJournalEntriesAsync(a, scheduler: a);
 
         // The old release did not maintain the membership table. The stale table must not make c form a second cluster.
-        await ReplaceAsync(c, today);
-        await ticks.StopAsync(b, a, c);
-        await ticks.StopAsync(a, a, c);
-        await SeesAsync(c, schedulers: 1);
-        await WriteMuchAsync(c, scheduler: c);
-        await c.DoctorSaysAsync("Storage format 2");
-        var refused = await a.Node(old, $"akka.cluster.seed-nodes={c.Seed}").RunAsync();
+        await SwitchReleaseAsync(c, today);
+        await ticks.StopNodeAsync(b, a, c);
+        await ticks.StopNodeAsync(a, a, c);
+        await UntilNodesUpAsync(c, schedulers: 1);
+        await WriteLargeJournalEntriesAsync(c, scheduler: c);
+        await c.UntilDoctorReportsAsync("Storage format 2");
+        var refused = await a.CreateNodeCommand(old, $"akka.cluster.seed-nodes={c.Seed}").RunAsync();
         Assert.Equal(73, refused.ExitCode);
-        Assert.Contains("made by a newer dcrond", refused.Said);
+        Assert.Contains("made by a newer dcrond", refused.CombinedOutput);
 
         var through = Ticks.Now + 4;
-        foreach (var job in Ticks.Jobs) await ticks.AssertWholeAsync(job, from, through);
+        foreach (var job in Ticks.Jobs) await ticks.AssertRanEverySecondAsync(job, from, through);
     }
 
     public async ValueTask DisposeAsync()
@@ -83,14 +83,14 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         GC.SuppressFinalize(this);
     }
 
-    private Task SeesAsync(Machine machine, int schedulers) => Until.SeenAsync(
+    private Task UntilNodesUpAsync(Machine machine, int schedulers) => Until.SeenAsync(
         $"{machine.Name} to see {schedulers} scheduler nodes, all up", () => machine.Api.GetAsync("/api/nodes"),
         seen => seen["items"]!.AsArray().Select(node => (string?)node!["status"]).SequenceEqual(Enumerable.Repeat("up", schedulers + (withExecutor ? 1 : 0))));
 
     // Pausing 500 jobs writes a journal entry in each partition that is large enough to be compressed.
-    private static async Task WriteMuchAsync(Machine asked, Machine scheduler)
+    private static async Task WriteLargeJournalEntriesAsync(Machine asked, Machine scheduler)
     {
-        await asked.Api.ReadyAsync();
+        await asked.Api.UntilReadyAsync();
         await Until.SeenAsync(
             $"{scheduler.Name} to schedule", () => asked.Api.GetAsync("/api/cluster"), cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name);
         await asked.SendAsync(HttpMethod.Post, "/api/pauses", $$"""{"label": "kind=idle", "reason": "{{Guid.NewGuid()}}"}""");
@@ -112,11 +112,11 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
             "dcron.scheduler.arm-ahead=3s", "dcron.scheduler.snapshot-after-events=1000", .. settings,
         ]);
 
-    private async Task ReplaceAsync(Machine machine, string release, params string[] settings)
+    private async Task SwitchReleaseAsync(Machine machine, string release, params string[] settings)
     {
-        await ticks.StopAsync(machine, a, b, c);
+        await ticks.StopNodeAsync(machine, a, b, c);
         await StartAsync(machine, release, settings);
-        await ticks.ResumeAsync(machine, a);
-        await SeesAsync(a, schedulers: 3);
+        await ticks.UndrainNodeAsync(machine, a);
+        await UntilNodesUpAsync(a, schedulers: 3);
     }
 }

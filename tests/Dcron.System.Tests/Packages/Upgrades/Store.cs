@@ -9,7 +9,7 @@ internal sealed record Store(string Config, string[] Settings, IAsyncDisposable?
 {
     public const string Sqlite = "single.conf", Etcd = "etcd.conf", PostgreSql = "postgresql.conf";
 
-    private static readonly string[] PatientWithEtcd =
+    private static readonly string[] LongEtcdTimeouts =
     [
         "akka.persistence.etcd.deadline=25s", "akka.persistence.etcd.attempt-timeout=20s",
         "akka.persistence.etcd.connect-timeout=15s", "akka.persistence.etcd.keep-alive-timeout=20s",
@@ -21,7 +21,7 @@ internal sealed record Store(string Config, string[] Settings, IAsyncDisposable?
         {
             case Etcd:
                 var etcd = await EtcdServers.StartAsync(1);
-                return new(config, [etcd.EndpointsSetting, .. PatientWithEtcd], etcd);
+                return new(config, [etcd.EndpointsSetting, .. LongEtcdTimeouts], etcd);
             case PostgreSql:
                 var postgres = await PostgresServer.StartAsync();
                 return new(config, [$"dcron.postgresql.connection-string={JsonSerializer.Serialize(postgres.ConnectionString())}"], postgres);

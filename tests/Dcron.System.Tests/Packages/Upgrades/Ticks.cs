@@ -11,7 +11,7 @@ internal sealed class Ticks : IDisposable
     public static readonly string[] Jobs = ["anywhere", "in-turn", "follower"];
 
     /// <summary>The names of the lines that <see cref="WriteCrontab"/> writes.</summary>
-    public const string PlainLine = "plain", OnceLine = "once";
+    public const string PerNodeLine = "plain", OnceLine = "once";
 
     private readonly Scratch scratch = new();
 
@@ -24,14 +24,14 @@ internal sealed class Ticks : IDisposable
     /// <summary>Creates <see cref="Jobs"/>, which all run every second.</summary>
     public async Task PutJobsAsync(Machine on)
     {
-        await on.Api.ReadyAsync();
-        await PutAsync(on, "anywhere", EachSecond);
-        await PutAsync(on, "in-turn", """{"schedule": "* * * * * *", "target": {"place": "round-robin"}}""");
-        await PutAsync(on, "follower", """{"after": {"jobs": ["anywhere"]}}""");
+        await on.Api.UntilReadyAsync();
+        await PutJobAsync(on, "anywhere", EachSecond);
+        await PutJobAsync(on, "in-turn", """{"schedule": "* * * * * *", "target": {"place": "round-robin"}}""");
+        await PutJobAsync(on, "follower", """{"after": {"jobs": ["anywhere"]}}""");
     }
 
     /// <param name="when">A job document without work.</param>
-    public Task PutAsync(Machine on, string job, string when)
+    public Task PutJobAsync(Machine on, string job, string when)
     {
         var document = JsonNode.Parse(when)!;
         document["misfire"] = new JsonObject { ["policy"] = "all" };
@@ -44,8 +44,8 @@ internal sealed class Ticks : IDisposable
     {
         var crontab = scratch.PathOf("crontab");
         File.WriteAllText(crontab, $"""
-            # dcron: name={PlainLine}
-            @every 1s echo "{PlainLine} $DCRON_DUE_TIME $DCRON_NODE" >> {Path}
+            # dcron: name={PerNodeLine}
+            @every 1s echo "{PerNodeLine} $DCRON_DUE_TIME $DCRON_NODE" >> {Path}
             # dcron: once name={OnceLine}
             @every 1s echo "{OnceLine} $DCRON_DUE_TIME $DCRON_NODE" >> {Path}
 
@@ -55,7 +55,7 @@ internal sealed class Ticks : IDisposable
 
     /// <summary>The due times that ran, in Unix seconds and sorted.</summary>
     /// <param name="job">Null matches every job.</param>
-    public List<long> Of(string? job, Machine? on = null)
+    public List<long> ReadDueTimes(string? job, Machine? on = null)
     {
         if (!File.Exists(Path)) return [];
 
@@ -65,17 +65,17 @@ internal sealed class Ticks : IDisposable
     }
 
     /// <summary>Waits for a run that is due after now.</summary>
-    public Task RunsAsync(string? job, Machine on)
+    public Task UntilNextRunAsync(string? job, Machine on)
     {
         var now = Now;
-        return Until.TrueAsync($"{job ?? "a job"} to run on {on.Name}", () => Task.FromResult(Of(job, on).Exists(due => due > now)));
+        return Until.TrueAsync($"{job ?? "a job"} to run on {on.Name}", () => Task.FromResult(ReadDueTimes(job, on).Exists(due => due > now)));
     }
 
     /// <summary>Stops a node, and drains it first if an old release could lose its armed attempts. An old node does not report its stop time, and an old scheduler ignores that report, so attempts that a slow journal has not yet revoked would be recorded as lost.</summary>
     /// <param name="schedulers">All scheduler nodes. Requests go to the first.</param>
-    public async Task StopAsync(Machine machine, params Machine[] schedulers)
+    public async Task StopNodeAsync(Machine machine, params Machine[] schedulers)
     {
-        var (today, asked, drain) = (await Machine.TodayAsync(), schedulers[0], $"/api/nodes/{machine.Name}/drain");
+        var (today, asked, drain) = (await Machine.GetCurrentReleaseAsync(), schedulers[0], $"/api/nodes/{machine.Name}/drain");
         if (machine.Release != today || !schedulers.Any(other => other != machine && other.Release == today))
         {
             await asked.SendAsync(HttpMethod.Post, drain, "{}");
@@ -88,24 +88,24 @@ internal sealed class Ticks : IDisposable
         await machine.StopAsync();
     }
 
-    /// <summary>Undrains a node that <see cref="StopAsync"/> stopped, and waits until it runs a job.</summary>
-    public async Task ResumeAsync(Machine machine, Machine asked)
+    /// <summary>Undrains a node that <see cref="StopNodeAsync"/> stopped, and waits until it runs a job.</summary>
+    public async Task UndrainNodeAsync(Machine machine, Machine asked)
     {
         await asked.SendAsync(HttpMethod.Post, $"/api/nodes/{machine.Name}/undrain");
-        await RunsAsync(null, machine);
+        await UntilNextRunAsync(null, machine);
     }
 
     /// <summary>Waits until the job has run for every second of the period, and asserts that none ran twice.</summary>
     /// <param name="on">Null matches every node.</param>
     /// <param name="optional">Due times that the job may skip.</param>
-    public async Task AssertWholeAsync(string job, long from, long through, Machine? on = null, IEnumerable<long>? optional = null)
+    public async Task AssertRanEverySecondAsync(string job, long from, long through, Machine? on = null, IEnumerable<long>? optional = null)
     {
         var all = Seconds(from, through).Except(optional ?? []).ToList();
         Assert.NotEmpty(all);
         await Until.SeenAsync(
-            $"the due times that {job} has lost on {on?.Name ?? "all nodes"}", () => Task.FromResult(string.Join(' ', all.Except(Of(job, on)))),
+            $"the due times that {job} has lost on {on?.Name ?? "all nodes"}", () => Task.FromResult(string.Join(' ', all.Except(ReadDueTimes(job, on)))),
             lost => lost.Length == 0);
-        Assert.Distinct(Of(job, on));
+        Assert.Distinct(ReadDueTimes(job, on));
     }
 
     public void Dispose() => scratch.Dispose();

@@ -51,7 +51,7 @@ internal sealed class TlsCluster : IAsyncDisposable
             await machine.SetUpAsync(release, ["join", $"{invitation["address"]}", $"{invitation["token"]}"], own);
             machine.Authenticate(token);
             await machine.StartAsync(release);
-            await Ticks.RunsAsync("in-turn", machine);
+            await Ticks.UntilNextRunAsync("in-turn", machine);
         }
     }
 
@@ -76,7 +76,7 @@ internal sealed class TlsCluster : IAsyncDisposable
             await Until.SeenAsync(
                 $"{machine.Name} to see {scheduler.Name} schedule", () => machine.Api.GetAsync("/api/cluster"),
                 cluster => (string?)cluster["scheduler"]!["node"] == scheduler.Name);
-            executions.Add(await RunAsync(machine, """
+            executions.Add(await RunNewJobAsync(machine, """
                 {"schedule": "@manually", "target": {"tags": {"name": "worker"}}, "work": {"kind": "shell", "command": "echo $DCRON_NODE; exit 3"}}
                 """));
 
@@ -94,7 +94,7 @@ internal sealed class TlsCluster : IAsyncDisposable
     }
 
     /// <summary>Saves a new job and runs it. Returns the execution's ID.</summary>
-    public async Task<string> RunAsync(Machine asked, string document)
+    public async Task<string> RunNewJobAsync(Machine asked, string document)
     {
         var job = $"step-{manualRuns++}";
         await asked.SendAsync(HttpMethod.Put, $"/api/jobs/{job}", document);
@@ -104,7 +104,7 @@ internal sealed class TlsCluster : IAsyncDisposable
     /// <summary>Asserts that each job ran once for every second of the period, and that the audit log has every manual run.</summary>
     public async Task AssertNothingLostAsync(long from, long through)
     {
-        foreach (var job in Ticks.Jobs) await Ticks.AssertWholeAsync(job, from, through);
+        foreach (var job in Ticks.Jobs) await Ticks.AssertRanEverySecondAsync(job, from, through);
         await Until.SeenAsync(
             "the audit to have every run", () => First.Api.GetAsync("/api/audit?action=job.run&outcome=Done"),
             audit => audit["items"]!.AsArray().Count == manualRuns);

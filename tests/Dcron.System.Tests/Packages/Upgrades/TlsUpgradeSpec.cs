@@ -30,36 +30,36 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     [Fact]
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_command_or_due_time()
     {
-        var (old, today) = (await OldRelease.Third.FolderAsync(), await Machine.TodayAsync());
+        var (old, today) = (await OldRelease.Third.GetDirectoryAsync(), await Machine.GetCurrentReleaseAsync());
         var (ticks, first, second, last) = (cluster.Ticks, cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[^1]);
         await cluster.FormAsync(old, $"dcron.crontabs.file={ticks.WriteCrontab()}", "dcron.executor.return-grace=10m");
         await Until.TrueAsync("all crontab lines to run", () =>
-            ticks.Of(Ticks.OnceLine).Count > 0 && cluster.Nodes.All(node => ticks.Of(Ticks.PlainLine, node).Count > 0));
+            ticks.ReadDueTimes(Ticks.OnceLine).Count > 0 && cluster.Nodes.All(node => ticks.ReadDueTimes(Ticks.PerNodeLine, node).Count > 0));
         var (throughout, acrossUpgrade) = (await StartCommandsAsync("throughout"), await StartCommandsAsync("upgrade"));
         var from = Ticks.Now + 1;
 
         // This order makes each release schedule for the other release's API nodes and executors.
-        await ReplaceAsync(today, cluster.Worker, last);
+        await RestartWithReleaseAsync(today, cluster.Worker, last);
         await cluster.AssertWorksAsync(scheduler: first, first, last);
-        await last.DoctorSaysAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
-        await AssertNewRequestsSuitAnOlderSchedulerAsync(last);
+        await last.UntilDoctorReportsAsync($"{OldRelease.Third.Version} on a", "Storage format 3");
+        await AssertNewApiWorksWithOldSchedulerAsync(last);
 
-        await ReplaceAsync(today, [.. cluster.Schedulers.SkipLast(1).Reverse()]);
+        await RestartWithReleaseAsync(today, [.. cluster.Schedulers.SkipLast(1).Reverse()]);
         await cluster.AssertWorksAsync(scheduler: last, first);
-        await first.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 3");
-        await FinishCommandsAsync(acrossUpgrade, shimOf: old);
+        await first.UntilDoctorReportsAsync(Machine.AllUpgraded, "Storage format 3");
+        await FinishCommandsAsync(acrossUpgrade, shimRelease: old);
         var acrossRollback = await StartCommandsAsync("rollback");
 
-        await ReplaceAsync(old, cluster.Worker, first);
+        await RestartWithReleaseAsync(old, cluster.Worker, first);
         await cluster.AssertWorksAsync(scheduler: last, first, second);
-        await ReplaceAsync(old, cluster.Schedulers[1..]);
+        await RestartWithReleaseAsync(old, cluster.Schedulers[1..]);
         await cluster.AssertWorksAsync(scheduler: first, last);
-        await Task.WhenAll(FinishCommandsAsync(throughout, shimOf: old), FinishCommandsAsync(acrossRollback, shimOf: today));
+        await Task.WhenAll(FinishCommandsAsync(throughout, shimRelease: old), FinishCommandsAsync(acrossRollback, shimRelease: today));
 
         var through = Ticks.Now;
         await cluster.AssertNothingLostAsync(from, through);
-        await ticks.AssertWholeAsync(Ticks.OnceLine, from, through, optional: misfires);
-        foreach (var node in cluster.Nodes) await ticks.AssertWholeAsync(Ticks.PlainLine, from, through, node, misfires);
+        await ticks.AssertRanEverySecondAsync(Ticks.OnceLine, from, through, optional: misfires);
+        foreach (var node in cluster.Nodes) await ticks.AssertRanEverySecondAsync(Ticks.PerNodeLine, from, through, node, misfires);
         await AssertLinesKeptTheirJobsAsync(from, through);
     }
 
@@ -71,20 +71,20 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
         GC.SuppressFinalize(this);
     }
 
-    private async Task ReplaceAsync(string release, params Machine[] machines)
+    private async Task RestartWithReleaseAsync(string release, params Machine[] machines)
     {
         foreach (var machine in machines)
         {
             var stopped = Ticks.Now;
             await machine.StopAsync("USR2");
             await machine.StartAsync(release);
-            await cluster.Ticks.RunsAsync("in-turn", machine);
+            await cluster.Ticks.UntilNextRunAsync("in-turn", machine);
             await cluster.UntilHealthyAsync();
             misfires.AddRange(Ticks.Seconds(stopped, Ticks.Now - MisfireSeconds));
         }
     }
 
-    private static async Task AssertNewRequestsSuitAnOlderSchedulerAsync(Machine upgraded)
+    private static async Task AssertNewApiWorksWithOldSchedulerAsync(Machine upgraded)
     {
         const string job = "/api/jobs/disabled";
         await upgraded.SendAsync(HttpMethod.Put, job, """{"schedule": "@daily", "misfire": {"policy": "all"}, "work": {"kind": "noop"}}""");
@@ -105,16 +105,16 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     {
         var gate = gates.PathOf(name);
         var command = $"echo begun; echo $DCRON_NODE >>{gate}.started; until [ -e {gate} ]; do sleep 0.5; done; readlink /proc/$PPID/exe";
-        var id = await cluster.RunAsync(cluster.Schedulers[0], $$$"""
+        var id = await cluster.RunNewJobAsync(cluster.Schedulers[0], $$$"""
             {"schedule": "@manually", "overlap": "skip", "target": {"nodes": "all"}, "work": {"kind": "shell", "command": "{{{command}}}"}}
             """);
         await Until.TrueAsync($"{id} to run on all nodes", () => File.ReadAllLines($"{gate}.started").Length >= cluster.Nodes.Length);
         return new Commands(id, gate);
     }
 
-    private async Task FinishCommandsAsync(Commands commands, string shimOf)
+    private async Task FinishCommandsAsync(Commands commands, string shimRelease)
     {
-        var shim = await new Command("realpath", Path.Combine(shimOf, "dcrond")).OutputAsync();
+        var shim = await new Command("realpath", Path.Combine(shimRelease, "dcrond")).OutputAsync();
         await File.WriteAllTextAsync(commands.Gate, "");
         var ended = await Until.SeenAsync(
             $"{commands.Id} to be recorded", () => cluster.Schedulers[0].Api.GetAsync($"/api/executions/{commands.Id}"),

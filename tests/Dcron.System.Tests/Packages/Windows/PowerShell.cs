@@ -5,17 +5,17 @@ internal static class PowerShell
 {
     private static readonly string Folder = TestCache.PathOf("powershell");
 
-    public static string Here => Path.Combine(Folder, "pwsh");
+    public static string Executable => Path.Combine(Folder, "pwsh");
 
     /// <summary>Disables telemetry and update checks.</summary>
-    public static Dictionary<string, string?> Quiet => new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
+    public static Dictionary<string, string?> OfflineVariables => new() { ["POWERSHELL_TELEMETRY_OPTOUT"] = "1", ["POWERSHELL_UPDATECHECK"] = "Off" };
 
     /// <summary>Installs PowerShell under Wine. Its package has no .NET runtime, so it uses Dcron's.</summary>
     /// <returns>The environment variables that a job needs to run it.</returns>
     public static Dictionary<string, string?> Install(Wine wine, string to)
     {
         var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;
-        var (dcron, folder) = (wine.PathOf(Wine.Programs), Directory.CreateDirectory(wine.PathOf(to)).FullName);
+        var (dcron, folder) = (wine.PathOf(Wine.InstallDirectory), Directory.CreateDirectory(wine.PathOf(to)).FullName);
         string[] sources =
         [
             $"{own}/runtimes/win-x64/native", $"{own}/runtimes/win-x64/lib/netstandard1.6", $"{own}/runtimes/win/lib/net10.0", own, dcron,
@@ -26,6 +26,6 @@ internal static class PowerShell
             File.CreateSymbolicLink(Path.Combine(folder, Path.GetFileName(file)), file);
         File.Copy(Path.Combine(dcron, "dcron.runtimeconfig.json"), Path.Combine(folder, "pwsh.runtimeconfig.json"));
         File.Copy($"{dcron}/hostfxr.dll", $"{Directory.CreateDirectory($"{folder}/host/fxr/10.0.0").FullName}/hostfxr.dll");
-        return new(Quiet) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
+        return new(OfflineVariables) { ["Path"] = to, ["DOTNET_ROOT_X64"] = to };
     }
 }

@@ -7,7 +7,7 @@ public sealed partial class WindowsSpec
     {
         var work = new { command = "echo \"a & b\"& echo %who% 1>&2 & echo %DCRON_TRIGGER%\n", environment = new { WHO = "Jürgen" } };
 
-        Assert.Equal(["\"a & b\"", "Jürgen", "manual"], await node.LinesAsync(work));
+        Assert.Equal(["\"a & b\"", "Jürgen", "manual"], await node.RunAndReadLinesAsync(work));
     }
 
     [Fact]
@@ -15,7 +15,7 @@ public sealed partial class WindowsSpec
     {
         var work = new { command = "find \"pay\" & echo late 1>&2", shell = "CMD.EXE", stdin = "rent\r\npayroll\r\n", markStderr = true };
 
-        Assert.Equal(["payroll", "stderr: late"], (await node.LinesAsync(work)).Order());
+        Assert.Equal(["payroll", "stderr: late"], (await node.RunAndReadLinesAsync(work)).Order());
     }
 
     [Theory]
@@ -45,7 +45,7 @@ public sealed partial class WindowsSpec
         node.Write(@"Lohn und Gehalt\pay.cmd", "@cd\n@echo %1\n@echo %2\n");
         var work = new { arguments = new[] { @".\pay", "/all", "R&D" }, workingDirectory = "C:/Büro Nord/Lohn und Gehalt" };
 
-        Assert.Equal([@"C:\Büro Nord\Lohn und Gehalt", "/all", "\"R&D\""], await node.LinesAsync(work));
+        Assert.Equal([@"C:\Büro Nord\Lohn und Gehalt", "/all", "\"R&D\""], await node.RunAndReadLinesAsync(work));
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed partial class WindowsSpec
     {
         var job = new { copyOutput = new[] { new { to = "file", folder = @"C:\Job logs" } } };
 
-        await node.LinesAsync(new { command = "cd", workingDirectory = @"~\AppData" }, job);
+        await node.RunAndReadLinesAsync(new { command = "cd", workingDirectory = @"~\AppData" }, job);
 
         Assert.Matches(@"^C:\\users\\.+\\AppData", File.ReadAllText(Assert.Single(Directory.GetFiles(node.Wine.PathOf(@"C:\Job logs")))));
     }
@@ -91,19 +91,19 @@ public sealed partial class WindowsSpec
     [Fact]
     public async Task Attempt_ends_with_its_main_process_and_leaves_background_processes_running()
     {
-        node.Write("behind.cmd", $"@{WindowsNode.WaitFor("later")}\n@echo unheard\n@mkdir lived\n");
+        node.Write("behind.cmd", $"@{WindowsNode.WaitCommand("later")}\n@echo unheard\n@mkdir lived\n");
 
-        Assert.Equal(["left"], await node.LinesAsync(new { command = "start /b cmd /c behind.cmd & echo left" }));
+        Assert.Equal(["left"], await node.RunAndReadLinesAsync(new { command = "start /b cmd /c behind.cmd & echo left" }));
 
         await node.UntilWaitingAsync("later", 1);
-        await node.OpenAsync("later");
+        await node.OpenGateAsync("later");
         await Until.TrueAsync("its work", () => Task.FromResult(Directory.Exists(node.Wine.PathOf($@"{Wine.Home}\lived"))));
     }
 
     [Fact]
     public async Task Keeps_the_output_of_simultaneous_commands_separate()
     {
-        var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(n => node.LinesAsync(new { command = $"echo number {n}" })));
+        var all = await Task.WhenAll(Enumerable.Range(0, 8).Select(n => node.RunAndReadLinesAsync(new { command = $"echo number {n}" })));
 
         Assert.All(all, (lines, n) => Assert.Equal([$"number {n}"], lines));
     }

@@ -20,7 +20,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     [Fact]
     public async Task Uses_the_configured_data_directory_and_serves_UI_files()
     {
-        Assert.Contains(@"C:\\Büro Nord\\Daten für Dcron", node.InConsole!.Said);
+        Assert.Contains(@"C:\\Büro Nord\\Daten für Dcron", node.ConsoleProcess!.CombinedOutput);
         Assert.Contains(":root", await node.Api.SendAsync(HttpMethod.Get, "/ui.css"));
     }
 
@@ -53,7 +53,7 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
         var examples = CrontabReader.Read(File.ReadAllText(Repository.PathOf("docs/examples/windows.crontab")), new CrontabOptions());
         var job = examples.Jobs.Single(line => line.Definition.Name.Value == name).Definition;
 
-        var id = await node.BeginAsync(JsonNode.Parse(JobDocument.ToJson(job))!["work"]!);
+        var id = await node.StartJobAsync(JsonNode.Parse(JobDocument.ToJson(job))!["work"]!);
 
         Assert.Empty(examples.Notes);
         await Until.SeenAsync("its output", () => node.Api.SendAsync(HttpMethod.Get, $"/api/executions/{id}/output"), text => IsMatch(text, output));
@@ -66,17 +66,17 @@ public sealed partial class WindowsSpec : IClassFixture<WindowsNode>
     {
         // UTF-16, as the > operator of Windows PowerShell writes it.
         File.WriteAllText(node.Wine.PathOf($@"{Wine.Home}\crontab.txt"), "0 3 1 1 * echo Grüße\r\n", Encoding.Unicode);
-        await node.Dcron("crontab", "import", @".\crontab.txt").OutputAsync();
+        await node.CliCommand("crontab", "import", @".\crontab.txt").OutputAsync();
         var job = (await node.Api.GetAsync("/api/jobs"))["items"]!.AsArray().Single(job => (string?)job!["schedule"] == "0 3 1 1 *")!;
         var name = (string)job["name"]!;
         Assert.Equal("America/New_York", (string?)job["timezone"]);
 
         node.Write("my editor.cmd", "@echo description: edited>>%1\n");
-        var edit = node.Dcron("job", "edit", name);
+        var edit = node.CliCommand("job", "edit", name);
         edit.Variables["VISUAL"] = "\"my editor.cmd\"";
         await edit.OutputAsync();
 
         Assert.Equal("edited", (string?)(await node.Api.GetAsync($"/api/jobs/{name}"))["description"]);
-        Assert.Contains("Grüße", await node.Dcron("job", "run", name, "--follow").OutputAsync());
+        Assert.Contains("Grüße", await node.CliCommand("job", "run", name, "--follow").OutputAsync());
     }
 }

@@ -6,7 +6,7 @@ namespace Dcron.SystemTests.Packages.Windows;
 /// <summary>A private Wine prefix with Dcron installed. Disposing it kills the Wine server and all of its processes.</summary>
 internal sealed class Wine : IAsyncDisposable
 {
-    public const string Programs = @"C:\Program Files\Dcron";
+    public const string InstallDirectory = @"C:\Program Files\Dcron";
 
     /// <summary>The working directory of commands.</summary>
     public const string Home = @"C:\Büro Nord";
@@ -52,26 +52,26 @@ internal sealed class Wine : IAsyncDisposable
         // Discard the output, or the services that Wine starts would keep the pipe open.
         await new Command("sh", "-c", "wine winecfg -v win10 >/dev/null 2>&1") { Variables = Variables }.OutputAsync();
         Directory.CreateDirectory(PathOf(Home));
-        Directory.CreateSymbolicLink(PathOf(Programs), await Packed.LayoutAsync("win-x64"));
+        Directory.CreateSymbolicLink(PathOf(InstallDirectory), await BuiltPackages.GetLayoutDirectoryAsync("win-x64"));
     }
 
     /// <summary>Maps a path on drive C to its Linux path.</summary>
     public string PathOf(string path) => scratch.PathOf("drive_c" + path[2..].Replace('\\', '/'));
 
     // Reset SIGINT to its default, or Ctrl+C is ignored when the tests run in the background.
-    public Command Call(string program, params string[] arguments) =>
+    public Command CreateCommand(string program, params string[] arguments) =>
         new("env", ["--default-signal=INT", "wine", program, .. arguments]) { Folder = PathOf(Home), Variables = Variables };
 
-    public Command Dcrond(params string[] arguments) => Call($@"{Programs}\dcrond.exe", arguments);
+    public Command Dcrond(params string[] arguments) => CreateCommand($@"{InstallDirectory}\dcrond.exe", arguments);
 
     /// <summary>The Linux PIDs of this prefix's processes whose command line contains the text. NUL separates arguments.</summary>
-    public int[] Processes(string text) =>
+    public int[] FindProcesses(string text) =>
     [
         .. Directory.GetDirectories("/proc").Select(folder => int.TryParse(Path.GetFileName(folder), out var pid) ? pid : 0)
-            .Where(pid => pid > 0 && Read(pid, "cmdline").Contains(text) && Read(pid, "environ").Contains($"WINEPREFIX={scratch.Folder}")),
+            .Where(pid => pid > 0 && ReadProcFile(pid, "cmdline").Contains(text) && ReadProcFile(pid, "environ").Contains($"WINEPREFIX={scratch.Folder}")),
     ];
 
-    public Task KillAsync(string text) => new Command("sh", "-c", $"kill -KILL {Assert.Single(Processes(text))}").OutputAsync();
+    public Task KillAsync(string text) => new Command("sh", "-c", $"kill -KILL {Assert.Single(FindProcesses(text))}").OutputAsync();
 
     public async ValueTask DisposeAsync()
     {
@@ -84,7 +84,7 @@ internal sealed class Wine : IAsyncDisposable
         scratch.Dispose();
     }
 
-    private static string Read(int pid, string file)
+    private static string ReadProcFile(int pid, string file)
     {
         try
         {

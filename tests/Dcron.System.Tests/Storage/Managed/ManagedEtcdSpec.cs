@@ -20,9 +20,9 @@ public sealed class ManagedEtcdSpec
         await using var node = new StoreNode("a", "dcron.store.etcd.snapshots=2");
         await node.JoinAsync(null);
         await node.PutAsync("first");
-        await RefusedAsync(NodeExitCode.Store, "stop it first", () => node.RecoverAsync());
-        await LetsInNobodyElseAsync(node);
-        await StatusWaitsLongerThanANodeAsync(node);
+        await AssertStartFailsAsync(NodeExitCode.Store, "stop it first", () => node.RecoverAsync());
+        await AssertRejectsUntrustedClientsAsync(node);
+        await AssertStatusOutlastsNodeTimeoutAsync(node);
 
         node.KillEtcd();
         await node.UntilAsync("it is missed", () => node.Log.Contains("etcd exited", StringComparison.Ordinal));
@@ -39,29 +39,29 @@ public sealed class ManagedEtcdSpec
 
         foreach (var days in new[] { 1, 2, 70 })
         {
-            node.Ahead = TimeSpan.FromDays(days);
+            node.ClockOffset = TimeSpan.FromDays(days);
             await node.UntilAsync("the day has its snapshot", () => node.Log.Contains($"{node.GetUtcNow():yyyy-MM-dd}.db", StringComparison.Ordinal));
         }
 
-        Assert.Equal(2, EtcdMaintenance.SnapshotsIn(node.Folder).Length);
-        Assert.True(await ShownUntilAsync(node) > node.GetUtcNow().AddDays(89));
+        Assert.Equal(2, EtcdMaintenance.ListSnapshots(node.Folder).Length);
+        Assert.True(await GetCertificateExpiryAsync(node) > node.GetUtcNow().AddDays(89));
         Assert.Equal(left, node.Pid);
 
-        var snapshot = EtcdMaintenance.SnapshotsIn(node.Folder)[^1];
+        var snapshot = EtcdMaintenance.ListSnapshots(node.Folder)[^1];
         await node.PutAsync("second");
         await node.StopAsync();
-        node.Ahead = TimeSpan.Zero;
-        await RefusedAsync(NodeExitCode.Usage, "Nothing was changed", () => node.RecoverAsync(snapshot, agrees: false));
-        await RefusedAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
+        node.ClockOffset = TimeSpan.Zero;
+        await AssertStartFailsAsync(NodeExitCode.Usage, "Nothing was changed", () => node.RecoverAsync(snapshot, agrees: false));
+        await AssertStartFailsAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
         node.MoveToOtherPorts();
         await node.StartAsync();
         Assert.Equal("second", await node.GetAsync());
         using var admin = new EtcdAdmin(node.Settings);
-        await Until.TrueAsync("it has moved", async () => (await admin.LookAsync(default))?[0].PeerUrl == node.Settings.PeerUrl);
+        await Until.TrueAsync("it has moved", async () => (await admin.ListMembersAsync(default))?[0].PeerUrl == node.Settings.PeerUrl);
 
         await node.StopAsync();
         Directory.Delete(node.Folder.Data, recursive: true);
-        await RefusedAsync(NodeExitCode.Store, "recover --snapshot", node.StartAsync);
+        await AssertStartFailsAsync(NodeExitCode.Store, "recover --snapshot", node.StartAsync);
         await node.RecoverAsync(snapshot);
         await node.StartAsync();
         Assert.Equal("first", await node.GetAsync());
@@ -72,7 +72,7 @@ public sealed class ManagedEtcdSpec
     {
         await using var node = new StoreNode("a", "akka.persistence.etcd.quota=4MiB", "dcron.store.etcd.snapshots=0");
         var then = node.GetUtcNow().AddDays(-200);
-        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
         StoreFolder.Write(node.Folder.Authority, StoreCertificates.NewAuthority(then));
         StoreCertificates.Renew(node.Folder, node.Settings.Host, then);
         await node.StartAsync();
@@ -88,10 +88,10 @@ public sealed class ManagedEtcdSpec
         await node.Client.CallAsync("Compact", (e, o) => e.Kv.CompactAsync(new CompactionRequest { Revision = revision, Physical = true }, o));
         await Until.TrueAsync("it takes writes again", async () =>
         {
-            node.Ahead += TimeSpan.FromMinutes(1);
+            node.ClockOffset += TimeSpan.FromMinutes(1);
             return await Record.ExceptionAsync(() => node.PutAsync("room")) is null;
         });
-        Assert.Empty(EtcdMaintenance.SnapshotsIn(node.Folder));
+        Assert.Empty(EtcdMaintenance.ListSnapshots(node.Folder));
     }
 
     [Theory]
@@ -100,21 +100,21 @@ public sealed class ManagedEtcdSpec
     [InlineData("hello", "does not appear to be etcd")]
     [InlineData("etcd Version: 3.4.23", "is etcd 3.4, but the cluster's store runs etcd 3.5")]
     [InlineData("etcd Version: 3.7.0", "is etcd 3.7, but the cluster's store runs etcd 3.5")]
-    public async Task An_unsuitable_etcd_binary_is_rejected_before_anything_is_written(string? says, string expected)
+    public async Task An_unsuitable_etcd_binary_is_rejected_before_anything_is_written(string? versionOutput, string expected)
     {
         await using var first = new StoreNode("a");
-        StoreSetup.Write(first.Config.Storage, StoreSetup.Found());
-        first.Settings.Known.Keep(first.Settings.Known.Last with { Version = new Version(3, 5) });
+        StoreSetup.Write(first.Config.Storage, StoreSetup.CreateInitialGrant());
+        first.Settings.Known.Save(first.Settings.Known.Last with { Version = new Version(3, 5) });
         var program = Path.Combine(first.DataDir, "etcd");
-        if (says is not null && !OperatingSystem.IsWindows())
+        if (versionOutput is not null && !OperatingSystem.IsWindows())
         {
-            await File.WriteAllTextAsync(program, $"#!/bin/sh\necho {says}\n");
+            await File.WriteAllTextAsync(program, $"#!/bin/sh\necho {versionOutput}\n");
             File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
         }
 
         await using var node = new StoreNode("b", $"dcron.store.etcd.program={program}");
 
-        await RefusedAsync(NodeExitCode.Configuration, expected, () => node.JoinAsync(first));
+        await AssertStartFailsAsync(NodeExitCode.Configuration, expected, () => node.JoinAsync(first));
         Assert.Empty(Directory.GetFileSystemEntries(node.DataDir));
     }
 
@@ -125,15 +125,15 @@ public sealed class ManagedEtcdSpec
         using var other = new TcpListener(IPAddress.Loopback, node.Settings.PeerPort);
         other.Start();
 
-        await RefusedAsync(NodeExitCode.Port, "Set dcron.store.etcd.peer-port", () => node.JoinAsync(null));
-        await RefusedAsync(NodeExitCode.Configuration, "dcrond init --store etcd", node.StartAsync);
-        StoreSetup.Write(node.Config.Storage, StoreSetup.Found());
+        await AssertStartFailsAsync(NodeExitCode.Port, "Set dcron.store.etcd.peer-port", () => node.JoinAsync(null));
+        await AssertStartFailsAsync(NodeExitCode.Configuration, "dcrond init --store etcd", node.StartAsync);
+        StoreSetup.Write(node.Config.Storage, StoreSetup.CreateInitialGrant());
         await File.WriteAllTextAsync(node.Folder.Authority, "cut");
-        await RefusedAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
+        await AssertStartFailsAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
         await File.WriteAllTextAsync(node.Folder.Members, "{}");
-        await RefusedAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
+        await AssertStartFailsAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
         Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
-        await RefusedAsync(NodeExitCode.Store, "data from a previous member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
+        await AssertStartFailsAsync(NodeExitCode.Store, "data from a previous member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
     }
 
     [Theory]
@@ -143,34 +143,34 @@ public sealed class ManagedEtcdSpec
     [InlineData("dcron.store.etcd.client-port=0", "client-port")]
     public void Rejects_settings_that_conflict_with_a_managed_etcd(string setting, string expected)
     {
-        using var loading = new Loading();
+        using var loading = new TestConfigLoader();
 
         Assert.Contains(expected, Assert.Single(loading.Set("dcron.store.etcd.run=on", setting).Problems()), StringComparison.Ordinal);
     }
 
-    private static async Task RefusedAsync(NodeExitCode code, string words, Func<Task> act)
+    private static async Task AssertStartFailsAsync(NodeExitCode code, string words, Func<Task> act)
     {
         var refusal = await Assert.ThrowsAsync<StartException>(act);
         Assert.Contains(words, refusal.Message, StringComparison.Ordinal);
         Assert.Equal(code, refusal.Code);
     }
 
-    private static async Task StatusWaitsLongerThanANodeAsync(StoreNode node)
+    private static async Task AssertStatusOutlastsNodeTimeoutAsync(StoreNode node)
     {
         var pid = node.Pid;
         using var ofNode = new EtcdAdmin(node.Settings);
         await new Command("sh", "-c", $"kill -STOP {pid}").RunAsync();
         var status = node.RunAsync("status");
-        Assert.Null(await ofNode.LookAsync(TestContext.Current.CancellationToken));
+        Assert.Null(await ofNode.ListMembersAsync(TestContext.Current.CancellationToken));
         await new Command("sh", "-c", $"kill -CONT {pid}").RunAsync();
 
         Assert.Equal(NodeExitCode.Ok, (await status).Code);
     }
 
-    private static async Task LetsInNobodyElseAsync(StoreNode node)
+    private static async Task AssertRejectsUntrustedClientsAsync(StoreNode node)
     {
         await using var other = new StoreNode("other");
-        StoreSetup.Write(other.Config.Storage, StoreSetup.Found());
+        StoreSetup.Write(other.Config.Storage, StoreSetup.CreateInitialGrant());
         StoreCertificates.Renew(other.Folder, other.Settings.Host, other.GetUtcNow());
         foreach (var url in new[] { node.Settings.ClientUrl, node.Settings.PeerUrl })
         {
@@ -181,18 +181,18 @@ public sealed class ManagedEtcdSpec
 
         async Task<string> VersionAsync(string url, StoreNode? caller)
         {
-            var tls = StoreCertificates.OfClient(node.Folder);
-            tls.LocalCertificateSelectionCallback = caller is null ? null : StoreCertificates.OfClient(caller.Folder).LocalCertificateSelectionCallback;
+            var tls = StoreCertificates.CreateClientOptions(node.Folder);
+            tls.LocalCertificateSelectionCallback = caller is null ? null : StoreCertificates.CreateClientOptions(caller.Folder).LocalCertificateSelectionCallback;
             using var http = new HttpClient(new SocketsHttpHandler { SslOptions = tls, UseProxy = false });
             return await http.GetStringAsync(url + "/version");
         }
     }
 
-    private static async Task<DateTimeOffset> ShownUntilAsync(StoreNode node)
+    private static async Task<DateTimeOffset> GetCertificateExpiryAsync(StoreNode node)
     {
         using var socket = new TcpClient(node.Settings.Host, node.Settings.PeerPort);
         await using var tls = new SslStream(socket.GetStream());
-        var options = StoreCertificates.OfClient(node.Folder);
+        var options = StoreCertificates.CreateClientOptions(node.Folder);
         options.TargetHost = node.Settings.Host;
         await tls.AuthenticateAsClientAsync(options);
         return new DateTimeOffset(((X509Certificate2)tls.RemoteCertificate!).NotAfter);

@@ -15,24 +15,24 @@ public sealed class StoreMembersSpec
         await a.PutAsync("of one");
 
         await b.JoinAsync(a);
-        await a.SaysAsync("1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner");
+        await a.UntilReportContainsAsync("1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner");
         Assert.Equal("of one", await b.GetAsync());
 
         // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a below.
-        await b.UntilAllAreNotedAsync();
+        await b.UntilAllKeysRegisteredAsync();
         await b.StopAsync();
         b.MoveToOtherPorts();
         await b.StartAsync();
         using (var admin = new EtcdAdmin(a.Settings))
         {
             await Until.TrueAsync("b is a learner at its new address", async () =>
-                await admin.LookAsync(default) is [_, { Votes: false, Answers: true } moved] && moved.PeerUrl == b.Settings.PeerUrl, () => b.Log);
+                await admin.ListMembersAsync(default) is [_, { IsVoter: false, IsHealthy: true } moved] && moved.PeerUrl == b.Settings.PeerUrl, () => b.Log);
         }
 
         await a.UntilAsync("has seen b again", () => a.Settings.Known.Last.Members == 2);
 
         Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
-        await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
+        await Task.WhenAll(new[] { a, b, c }.Select(n => n.UntilReportContainsAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
 
         // b's client was opened when a was the only member.
         await a.StopAsync();
@@ -47,36 +47,36 @@ public sealed class StoreMembersSpec
         File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
         await b.StartAsync();
         var waiting = b.GetAsync();
-        await b.SaysAsync("The store has no quorum: it needs 2 of");
+        await b.UntilReportContainsAsync("The store has no quorum: it needs 2 of");
         Assert.False(waiting.IsCompleted);
         await c.StartAsync();
         Assert.Equal("of three", await waiting);
         Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
         await Until.TrueAsync("b tells", async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
 
-        await b.SaysAsync("If it is permanently gone, run 'dcron node revoke a'");
+        await b.UntilReportContainsAsync("If it is permanently gone, run 'dcron node revoke a'");
         await Until.TrueAsync("c cannot be spared", async () =>
-            (await Revocations.ObjectionAsync(b.Config.Storage, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
+            (await Revocations.WhyNotRevocableAsync(b.Config.Storage, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
         await d.JoinAsync(b);
         Assert.Equal("of three", await d.GetAsync());
         a.Revoke();
-        await d.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
+        await d.UntilReportContainsAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
         // Simulate 'join --replace': the same name, but no data.
         await c.StopAsync();
         Directory.Delete(c.Folder.Data, recursive: true);
         await c.StartAsync();
-        await c.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
+        await c.UntilReportContainsAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync(), d.StopAsync());
         Assert.Equal(NodeExitCode.Ok, (await c.RunAsync("recover", "--yes")).Code);
         await c.StartAsync();
-        await c.SaysAsync("1 voting member (c)");
+        await c.UntilReportContainsAsync("1 voting member (c)");
         Assert.Equal("of three", await c.GetAsync());
         Assert.Single(Directory.GetDirectories(c.Folder.Root, "data.before-*"));
 
         await d.StartAsync();
-        await d.SaysAsync("permanently removed");
+        await d.UntilReportContainsAsync("permanently removed");
     }
 
     [Fact]
@@ -85,18 +85,18 @@ public sealed class StoreMembersSpec
         await using StoreNode a = new("a"), b = new("b"), c = new("c");
         await a.JoinAsync(null);
         await a.PutAsync("kept");
-        b.AgeFast();
+        b.SnapshotFrequently();
         await b.JoinAsync(a);
-        await b.SaysAsync("b is a learner");
-        await b.UntilAllAreNotedAsync();
+        await b.UntilReportContainsAsync("b is a learner");
+        await b.UntilAllKeysRegisteredAsync();
 
         a.Revoke();
         await a.StopAsync();
-        await b.SaysAsync("1 voting member (b)");
+        await b.UntilReportContainsAsync("1 voting member (b)");
 
         await c.JoinAsync(b);
-        await c.SaysAsync("c is a learner");
-        await c.UntilAllAreNotedAsync();
+        await c.UntilReportContainsAsync("c is a learner");
+        await c.UntilAllKeysRegisteredAsync();
         for (var i = 0; i < 5; i++) await b.PutAsync("kept");
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         await c.RecoverAsync();
@@ -105,8 +105,8 @@ public sealed class StoreMembersSpec
 
         // b and c are separate etcd clusters after the recovery, and no client may connect to both.
         using var former = new EtcdAdmin(b.Settings);
-        b.Settings.Known.Keep(c.Settings.Known.Last);
-        await Until.TrueAsync("b refuses c", async () => await former.LookAsync(default) is null && former.Distrust is not null);
+        b.Settings.Known.Save(c.Settings.Known.Last);
+        await Until.TrueAsync("b refuses c", async () => await former.ListMembersAsync(default) is null && former.CertificateError is not null);
 
         // Recovery is refused while another member's port is open, because it may be healthy even if its status cannot be read.
         await Assert.ThrowsAsync<StartException>(() => b.RecoverAsync());

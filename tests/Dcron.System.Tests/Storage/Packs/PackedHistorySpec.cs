@@ -15,8 +15,8 @@ using static Dcron.Fixtures.Records;
 
 namespace Dcron.SystemTests.Storage.Packs;
 
-public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStoreSpec.Shared etcd)
-    : IClassFixture<EtcdExecutionStoreSpec.Shared>, IAsyncDisposable
+public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStoreSpec.EtcdFixture etcd)
+    : IClassFixture<EtcdExecutionStoreSpec.EtcdFixture>, IAsyncDisposable
 {
     public static readonly TheoryData<string> Kinds = ["sqlite", "postgresql", "etcd"];
 
@@ -38,7 +38,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         for (var seed = 1; seed <= int.Parse(Environment.GetEnvironmentVariable("DCRON_PACK_SEEDS") ?? "1"); seed++)
         {
             await using var rows = await OpenAsync(kind);
-            await using var busy = Packing(await OpenAsync(kind));
+            await using var busy = WithPacking(await OpenAsync(kind));
             await new TwinHistories(seed, rows, [busy, new PackedHistory(busy.Rows, clock)]).RunAsync(steps);
             Assert.NotNull(await busy.Rows.Packs.HorizonAsync(default));
         }
@@ -54,7 +54,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
 
         await rows.RaiseFormatAsync(StoreFormat.V3, default);
         await rows.RaiseFormatAsync(StoreFormat.V2, default);
-        await rows.Packs.ExtendAsync(Noon.ToUnixTimeSeconds(), default);
+        await rows.Packs.ExtendHorizonAsync(Noon.ToUnixTimeSeconds(), default);
         await rows.InitializeAsync(default);
 
         Assert.Equal(StoreFormat.V3, await rows.ReadFormatAsync(default));
@@ -64,24 +64,24 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [MemberData(nameof(Kinds))]
     public async Task Loses_no_result_during_concurrent_writes_compaction_and_trimming(string kind)
     {
-        await using var one = Packing(await OpenAsync(kind));
-        var (other, third) = (Packing(one.Rows), Packing(one.Rows));
+        await using var one = WithPacking(await OpenAsync(kind));
+        var (other, third) = (WithPacking(one.Rows), WithPacking(one.Rows));
         var jobs = Enumerable.Range(0, 100).Select(i => JobId.Of($"job-{i}")).ToArray();
         var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
         for (var second = 1; second <= 4; second++)
         {
-            var ends = jobs.Select(job => Plain(second, job)).ToList();
+            var ends = jobs.Select(job => PackableAttempt(second, job)).ToList();
             await one.WriteAsync(ends, [], default);
             var read = Task.Run(() => third.ListAsync(jobs[1], null, 10, default));
             await Task.WhenAll(
-                Task.Run(() => one.TidyAsync(default)), Task.Run(() => other.TidyAsync(default)),
+                Task.Run(() => one.RunMaintenanceAsync(default)), Task.Run(() => other.RunMaintenanceAsync(default)),
                 Task.Run(() => other.WriteAsync(ends, [], default)), Task.Run(() => third.TrimAsync(keep, Noon, 10, default)));
             Assert.Equal(second, (await read).Items.Length);
         }
 
         await third.TrimAsync(keep, Noon, 10, default);
         Assert.Equal((99 * 4) + 2, (await one.ChartAsync(new ReadChart(Noon, Noon.AddHours(1), TimeSpan.FromHours(1), null), default)).Steps[0].Total);
-        Assert.Empty(await one.Rows.IdsAsync(jobs, Pack.Earliest, Pack.Latest, default));
+        Assert.Empty(await one.Rows.ListIdsAsync(jobs, Pack.Earliest, Pack.Latest, default));
     }
 
     [Theory]
@@ -90,15 +90,15 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     {
         await using var rows = await OpenAsync(kind);
         await rows.Packs.ReplaceAsync([], [.. Enumerable.Range(0, IPackStore.MaxReplaced).Select(id => new Pack(7, 1, 2, id, new byte[1]))], default);
-        var read = await ShelfAsync(rows, 7);
+        var read = await ReadPacksAsync(rows, 7);
         Assert.True(await rows.Packs.ReplaceAsync([read[^1]], [read[^1] with { Data = new byte[2] }], default));
 
         Assert.False(await rows.Packs.ReplaceAsync(read, [], default));
 
-        read = await ShelfAsync(rows, 7);
+        read = await ReadPacksAsync(rows, 7);
         Assert.Equal(IPackStore.MaxReplaced + 1, read.Sum(pack => pack.Data.Length));
         Assert.True(await rows.Packs.ReplaceAsync(read, [], default));
-        Assert.Empty(await ShelfAsync(rows, 7));
+        Assert.Empty(await ReadPacksAsync(rows, 7));
     }
 
     [Fact]
@@ -122,7 +122,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
             const string both = "SELECT version, (SELECT count(*)::int FROM dcron_attempts) FROM dcron_schema WHERE part = 'history'";
             clock.Advance(TimeSpan.FromSeconds(20));
             await history.InitializeAsync(default);
-            await history.WriteAsync([.. Enumerable.Range(second, ends).Select(s => Plain(s))], [], default);
+            await history.WriteAsync([.. Enumerable.Range(second, ends).Select(s => PackableAttempt(s))], [], default);
             return (await database.QueryAsync(both, r => (r.GetInt32(0), r.GetInt32(1)), default))[0];
         }
     }
@@ -131,17 +131,17 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     [MemberData(nameof(Kinds))]
     public async Task Evicts_the_oldest_packed_results_above_half_the_limit_but_keeps_last_runs(string kind)
     {
-        await using var history = Packing(await OpenAsync(kind, maxBytes: 10_000));
-        var monthly = Plain(0, JobId.Of("monthly"));
-        await history.WriteAsync([Attempt(Noon, JobId.Of("payroll")), monthly, .. Enumerable.Range(0, 5_000).Select(s => Plain(s))], [], default);
+        await using var history = WithPacking(await OpenAsync(kind, maxBytes: 10_000));
+        var monthly = PackableAttempt(0, JobId.Of("monthly"));
+        await history.WriteAsync([Attempt(Noon, JobId.Of("payroll")), monthly, .. Enumerable.Range(0, 5_000).Select(s => PackableAttempt(s))], [], default);
 
-        await history.TidyAsync(default);
+        await history.RunMaintenanceAsync(default);
 
         await history.InitializeAsync(default);
         var range = await history.ReadRangeAsync(Backup, Noon, Noon.AddDays(1), default);
         Assert.InRange(range.Executions.Length, 256, 4_000);
         Assert.Equal(Noon.AddSeconds(4_999 - range.Executions.Length), range.TrimmedThrough);
-        Assert.Null(await history.Rows.Packs.ExcessAsync(default));
+        Assert.Null(await history.Rows.Packs.FindEvictionCutoffAsync(default));
         Assert.Single((await history.ListAsync(JobId.Of("payroll"), null, 1, default)).Items);
         Assert.Null(await history.Rows.FindAsync(monthly.Id.Execution, default));
         Assert.NotNull(await history.FindAsync(monthly.Id.Execution, default));
@@ -152,20 +152,20 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     public async Task A_long_history_takes_few_bytes_per_result_and_is_readable_from_both_ends()
     {
         const int ends = 130_000;
-        await using var history = Packing(await OpenAsync("sqlite"));
-        foreach (var some in Enumerable.Range(1, ends).Select(s => Plain(s)).Chunk(10_000)) await history.WriteAsync(some, [], default);
+        await using var history = WithPacking(await OpenAsync("sqlite"));
+        foreach (var some in Enumerable.Range(1, ends).Select(s => PackableAttempt(s)).Chunk(10_000)) await history.WriteAsync(some, [], default);
 
-        var folded = await ShelfAsync(history.Rows, Shelves.BucketOf(Backup));
+        var folded = await ReadPacksAsync(history.Rows, Shelves.BucketOf(Backup));
         Assert.InRange(folded.Sum(pack => pack.Data.Length), ends / 2, 10 * ends);
-        Assert.Equal(Plain(ends), (await history.ListAsync(Backup, null, 1, default)).Items[0].Attempts[0]);
+        Assert.Equal(PackableAttempt(ends), (await history.ListAsync(Backup, null, 1, default)).Items[0].Attempts[0]);
         var oldest = (await history.ReadRangeAsync(Backup, Noon, Noon.AddHours(4), default)).Executions;
-        Assert.Equal((Accounting.MaxEntries + 1, Plain(1)), (oldest.Length, oldest[0].Attempts[0]));
+        Assert.Equal((Accounting.MaxEntries + 1, PackableAttempt(1)), (oldest.Length, oldest[0].Attempts[0]));
 
         await history.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [Backup] = HistoryPolicy.Default }, Noon, 1, default);
         Assert.Equal(1_000, (await history.ListAsync(Backup, null, 2_000, default)).Items.Length);
-        Assert.True(history.RestsFromTrimming(Backup));
+        Assert.True(history.ShouldPostponeTrimming(Backup));
         clock.Advance(TimeSpan.FromMinutes(5));
-        Assert.False(history.RestsFromTrimming(Backup));
+        Assert.False(history.ShouldPostponeTrimming(Backup));
     }
 
     // A new field must be packed, or PackEntry.IsPlain must require a row for results that have it. RecordBatches must carry it too.
@@ -174,16 +174,16 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),
         typeof(AttemptRecord).GetProperties().Concat(typeof(AttemptResult).GetProperties()).Select(p => p.Name).Order(StringComparer.Ordinal));
 
-    private static AttemptRecord Plain(int second, JobId? job = null) => Attempt(Noon.AddSeconds(second), job, output: "");
+    private static AttemptRecord PackableAttempt(int second, JobId? job = null) => Attempt(Noon.AddSeconds(second), job, output: "");
 
-    private static async Task<List<Pack>> ShelfAsync(IRowStore rows, int shelf)
+    private static async Task<List<Pack>> ReadPacksAsync(IRowStore rows, int shelf)
     {
         var packs = new List<Pack>();
         await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, Pack.Latest, default)) packs.Add(pack);
         return packs;
     }
 
-    private PackedHistory Packing(IRowStore rows) => new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
+    private PackedHistory WithPacking(IRowStore rows) => new(rows, clock) { Rule = new PackingRule(0, () => Task.FromResult(true), clock) };
 
     private async Task<IRowStore> OpenAsync(string kind, long maxBytes = 100_000_000)
     {

@@ -45,57 +45,57 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     {
         // This page keeps the unscoped subscriptions active while the other callers browse.
         await using var all = await cluster.OpenAsync("", cluster.AdminToken);
-        await all.UntilSaysAsync("db-payroll");
+        await all.WaitForTextAsync("db-payroll");
         await using var page = await cluster.OpenAsync();
-        var sent = page.Record();
+        var sent = page.RecordWebSocketFrames();
 
         foreach (var role in Enum.GetValues<Role>())
             foreach (var team in new[] { null, "web" })
             {
-                var caller = new Caller(CallerKind.Token, $"{role.Word()}-{team}", role, team is null ? [] : [new JobLabel("team", team)]);
-                await cluster.SignInAsync(page, await cluster.TokenAsync(caller.Name, role.Word(), team));
-                await page.GoAsync("not-found");
+                var caller = new Caller(CallerKind.Token, $"{role.ToName()}-{team}", role, team is null ? [] : [new JobLabel("team", team)]);
+                await cluster.SignInAsync(page, await cluster.CreateTokenAsync(caller.Name, role.ToName(), team));
+                await page.LoadAsync("not-found");
                 sent.Clear();
                 foreach (var (route, right) in PageRights.Rows) await VisitAsync(page, caller, route, right!.Value);
-                foreach (var other in new[] { "db-payroll", "db-old" }) WasSent(other, !caller.IsLimited);
+                foreach (var other in new[] { "db-payroll", "db-old" }) AssertSent(other, !caller.IsLimitedToLabels);
 
-                await page.MoveAsync("jobs/db-payroll?tab=definition", caller.IsLimited ? "Job not found" : "job.put");
-                await page.MoveAsync("executions/" + cluster.Runs["db"], caller.IsLimited ? "Execution not found" : "db-output");
-                WasSent("db-output", !caller.IsLimited);
-                WasSent("web-value", role >= Role.Editor);
-                WasSent("db-value", role >= Role.Editor && !caller.IsLimited);
+                await page.NavigateInAppAsync("jobs/db-payroll?tab=definition", caller.IsLimitedToLabels ? "Job not found" : "job.put");
+                await page.NavigateInAppAsync("executions/" + cluster.ExecutionIds["db"], caller.IsLimitedToLabels ? "Execution not found" : "db-output");
+                AssertSent("db-output", !caller.IsLimitedToLabels);
+                AssertSent("web-value", role >= Role.Editor);
+                AssertSent("db-value", role >= Role.Editor && !caller.IsLimitedToLabels);
 
-                void WasSent(string text, bool expected) =>
-                    Assert.True(string.Concat(sent).Contains(text, StringComparison.Ordinal) == expected, $"{text} to {caller.Standing}: not {expected}");
+                void AssertSent(string text, bool expected) =>
+                    Assert.True(string.Concat(sent).Contains(text, StringComparison.Ordinal) == expected, $"{text} to {caller.RoleDescription}: not {expected}");
             }
     }
 
     [Fact]
     public async Task Prerendered_pages_enforce_the_same_permissions()
     {
-        using var viewer = cluster.Visitor();
-        await viewer.SignInAsync(await cluster.TokenAsync("first-picture", "viewer", "web"));
+        using var viewer = cluster.CreateVisitor();
+        await viewer.SignInAsync(await cluster.CreateTokenAsync("first-picture", "viewer", "web"));
 
         foreach (var (route, right) in PageRights.Rows.ExceptBy(["/cluster", "/pauses"], row => row.Key))
         {
-            var answer = (await viewer.GetAsync(Address(route))).Is(right is Right.See or Right.OwnTokens ? 200 : 403);
+            var answer = (await viewer.GetAsync(ResolveRoute(route))).AssertStatus(right is Right.See or Right.OwnTokens ? 200 : 403);
             Assert.DoesNotMatch("db-payroll|db-old|web-value", answer.Text);
         }
     }
 
     private async Task VisitAsync(UiPage page, Caller caller, string route, Right right)
     {
-        await page.MoveAsync(Address(route), caller.May(right) ? Pages[route].Says : "Not allowed");
+        await page.NavigateInAppAsync(ResolveRoute(route), caller.HasRight(right) ? Pages[route].Says : "Not allowed");
         if (Pages[route].Offers.Length == 0) return;
         var offered = await page.Page.EvaluateAsync<string[]>(
             "[...document.querySelectorAll('a, button, input')].map(e => e.ariaLabel ?? e.textContent.trim())");
         foreach (var (words, needed) in Pages[route].Offers)
-            Assert.True(offered.Contains(words) == caller.May(needed), $"{route} offers {caller.Standing}: {string.Join(", ", offered)}. Wrong: {words}");
+            Assert.True(offered.Contains(words) == caller.HasRight(needed), $"{route} offers {caller.RoleDescription}: {string.Join(", ", offered)}. Wrong: {words}");
     }
 
-    private string Address(string route) => route switch
+    private string ResolveRoute(string route) => route switch
     {
-        "/executions/{Name}" => "/executions/" + cluster.Runs["web"],
+        "/executions/{Name}" => "/executions/" + cluster.ExecutionIds["web"],
         "/jobs/{Name}" => "/jobs/web-shop?tab=definition",
         "/timeline" => $"/timeline?hour={TimeProvider.System.GetUtcNow().AddDays(2):yyyy-MM-dd}T03:00Z",
         _ => route.Replace("{Name}", "web-shop", StringComparison.Ordinal),

@@ -16,29 +16,29 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         {
             var (schedule, after) = (parent is null ? "@manually" : null, parent is null ? null : new { jobs = new[] { parent } });
             var job = new { schedule, after, labels = new { team }, work = new { kind = "shell", command = "false" } };
-            (await cluster.Admin.SendAsync(HttpMethod.Put, $"/api/jobs/{name}", JsonContent.Create(job))).Is(201);
+            (await cluster.Admin.SendAsync(HttpMethod.Put, $"/api/jobs/{name}", JsonContent.Create(job))).AssertStatus(201);
         }
 
         var run = await cluster.Admin.SendAsync(HttpMethod.Post, "/api/jobs/hr-secret/run", JsonContent.Create(new { }));
         var address = "executions/" + run.Location.Split('/')[^1].Replace("hr-secret", "shop-mail", StringComparison.Ordinal);
         await Until.TrueAsync("the last step is skipped", async () => (await cluster.Admin.GetAsync("/api/" + address)).Status == 200);
         await using var page = await cluster.OpenAsync();
-        var sent = page.Record();
-        await cluster.SignInAsync(page, await cluster.TokenAsync("shop-operator", "operator", "shop"));
-        await page.GoAsync(address);
+        var sent = page.RecordWebSocketFrames();
+        await cluster.SignInAsync(page, await cluster.CreateTokenAsync("shop-operator", "operator", "shop"));
+        await page.LoadAsync(address);
 
         await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync("an upstream job outside your label scope did not succeed");
         await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["1 upstream not shown", "shop-mail"]);
         await Expect(page.Page.Locator(".cause-acts button")).ToHaveCountAsync(0);
-        await page.MoveAsync("runs", "Timeline");
+        await page.NavigateInAppAsync("runs", "Timeline");
         await Expect(page.Page.Locator(".run-table")).ToContainTextAsync("outside your label scope");
         Assert.DoesNotContain("hr-secret", string.Concat(sent), StringComparison.Ordinal);
-        await page.MoveAsync("runs?job=shop-mail", "Manual runs are not shown");
+        await page.NavigateInAppAsync("runs?job=shop-mail", "Manual runs are not shown");
         await Expect(page.Page.Locator(".run-grid tbody th")).ToHaveTextAsync(["shop-load", "shop-mail"]);
-        await page.MoveAsync("", "Next runs");
+        await page.NavigateInAppAsync("", "Next runs");
         await Expect(page.Page.Locator(".inbox")).ToContainTextAsync("shop-mail");
         await Expect(page.Page.Locator(".channel-hint")).ToHaveCountAsync(0);
-        await page.MoveAsync("runs?job=hr-secret", "Job not found");
+        await page.NavigateInAppAsync("runs?job=hr-secret", "Job not found");
         foreach (var (name, _, _) in Enumerable.Reverse(jobs)) await cluster.Admin.SendAsync(HttpMethod.Delete, $"/api/jobs/{name}");
     }
 
@@ -47,9 +47,9 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
     {
         await using var page = await cluster.OpenAsync("", cluster.AdminToken);
 
-        await page.UntilSaysAsync("No notification channel is configured");
-        await page.AssertEveryLookAsync("now-no-channel");
-        await page.Named(AriaRole.Link, "Set up alerts").ClickAsync();
-        await page.UntilAtAsync("alerts/channels");
+        await page.WaitForTextAsync("No notification channel is configured");
+        await page.AssertAllLayoutsAsync("now-no-channel");
+        await page.FindByRole(AriaRole.Link, "Set up alerts").ClickAsync();
+        await page.WaitForAddressAsync("alerts/channels");
     }
 }

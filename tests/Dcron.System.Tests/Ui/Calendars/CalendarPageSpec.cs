@@ -15,74 +15,74 @@ public sealed class CalendarPageSpec(UiCluster ui)
     {
         var node = ui.Cluster.Nodes[0];
         await using var page = await ui.OpenAsync("calendars");
-        await MakeAsync(page);
+        await CreateCalendarAsync(page);
         var saved = await node.GetAsync("/api/calendars/bank-holidays");
         Assert.Equal($"""["01-01","12-25","{year}-01-07","{year}-05-06"]""", saved.GetProperty("dates").GetRawText());
         Assert.Equal("""["sun"]""", saved.GetProperty("weekly").GetRawText());
 
         await node.PutJobAsync("transfers", new { schedule = "0 9 * * *", work = new { kind = "noop" } });
-        await page.MoveAsync("jobs/transfers/edit", "No changes yet");
+        await page.NavigateInAppAsync("jobs/transfers/edit", "No changes yet");
         await page.OpenSectionsAsync();
-        await page.Named(AriaRole.Button, "+ bank-holidays").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "+ bank-holidays").PressAsync("Enter");
         await page.Page.GetByLabel("Labels").FillAsync("team=bill");
-        await page.UntilSaysAsync("2 changes");
-        await page.Named(AriaRole.Button, "+ team=billing").PressAsync("Enter");
+        await page.WaitForTextAsync("2 changes");
+        await page.FindByRole(AriaRole.Button, "+ team=billing").PressAsync("Enter");
         await Expect(page.Page.GetByLabel("Labels")).ToHaveValueAsync("team=billing");
         await page.Page.GetByLabel("Jitter").FillAsync("10");
-        await page.UntilSaysAsync("10 has no unit; use 10s, 10m or 10h");
+        await page.WaitForTextAsync("10 has no unit; use 10s, 10m or 10h");
         await page.Page.GetByLabel("Jitter").FillAsync("10m");
-        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.UntilSaysAsync("starts up to 10 min later");
+        await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.WaitForTextAsync("starts up to 10 min later");
 
-        await page.Named(AriaRole.Link, "bank-holidays").PressAsync("Enter");
-        await page.UntilSaysAsync("Applies to 1 job");
-        await page.GoAsync($"calendars/bank-holidays?year={year}");
-        await page.AssertEveryLookAsync("calendar");
-        await page.Named(AriaRole.Button, "Delete").PressAsync("Enter");
-        await page.Named(AriaRole.Button, "Delete calendar").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Link, "bank-holidays").PressAsync("Enter");
+        await page.WaitForTextAsync("Applies to 1 job");
+        await page.LoadAsync($"calendars/bank-holidays?year={year}");
+        await page.AssertAllLayoutsAsync("calendar");
+        await page.FindByRole(AriaRole.Button, "Delete").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Delete calendar").PressAsync("Enter");
         await Expect(page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Alert)).ToContainTextAsync("transfers");
         using var deleted = await node.Http.DeleteAsync("/api/jobs/transfers");
-        await page.Named(AriaRole.Button, "Delete calendar").PressAsync("Enter");
-        await page.UntilAtAsync("calendars");
+        await page.FindByRole(AriaRole.Button, "Delete calendar").PressAsync("Enter");
+        await page.WaitForAddressAsync("calendars");
         Assert.DoesNotContain("bank-holidays", (await node.GetAsync("/api/calendars")).GetRawText());
     }
 
-    private async Task MakeAsync(UiPage page)
+    private async Task CreateCalendarAsync(UiPage page)
     {
-        await page.EnterAsync("New calendar name", "bank-holidays");
-        await page.Named(AriaRole.Button, "Next year").PressAsync("Enter");
-        await page.UntilSaysAsync($"{year}: 0 days excluded");
+        await page.FillAndSubmitAsync("New calendar name", "bank-holidays");
+        await page.FindByRole(AriaRole.Button, "Next year").PressAsync("Enter");
+        await page.WaitForTextAsync($"{year}: 0 days excluded");
         await ImportAsync(page, "day;name", "Import failed:");
         var ascension = $"BEGIN:VEVENT\r\nUID:1\r\nDTSTART;VALUE=DATE:{year}0506\r\nEND:VEVENT";
         await ImportAsync(page, $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\n{ascension}\r\nEND:VCALENDAR\r\n", "Imported 1 day");
-        await page.Named(AriaRole.Button, "Next year").FocusAsync();
+        await page.FindByRole(AriaRole.Button, "Next year").FocusAsync();
         foreach (var key in new[] { "Tab", "ArrowDown", "ArrowLeft", "Space" }) await page.Page.Keyboard.PressAsync(key);
-        await page.EnterAsync("Month and day", "01-01, 12-25");
-        await page.UntilSaysAsync("4 days excluded");
+        await page.FillAndSubmitAsync("Month and day", "01-01, 12-25");
+        await page.WaitForTextAsync("4 days excluded");
         await page.ReloadAsync();
-        await page.UntilSaysAsync("4 days excluded");
+        await page.WaitForTextAsync("4 days excluded");
 
         await page.Page.GetByTitle("Every Sunday").PressAsync("Space");
-        await page.EnterAsync("Time zone", "Europe/Berlin");
-        await page.Named(AriaRole.Button, "Add a time window").PressAsync("Enter");
-        await page.EnterAsync("Duration", "2");
-        await page.UntilSaysAsync("2 has no unit; use 2s, 2m or 2h");
-        await page.EnterAsync("Duration", "2h");
-        await page.EnterAsync("Description", "When the bank takes no transfers");
+        await page.FillAndSubmitAsync("Time zone", "Europe/Berlin");
+        await page.FindByRole(AriaRole.Button, "Add a time window").PressAsync("Enter");
+        await page.FillAndSubmitAsync("Duration", "2");
+        await page.WaitForTextAsync("2 has no unit; use 2s, 2m or 2h");
+        await page.FillAndSubmitAsync("Duration", "2h");
+        await page.FillAndSubmitAsync("Description", "When the bank takes no transfers");
         using var theirs = await ui.Cluster.Nodes[0].Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });
-        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.UntilSaysAsync("Someone else changed this calendar");
-        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.Named(AriaRole.Button, "Save calendar").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.WaitForTextAsync("Someone else changed this calendar");
+        await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Save calendar").PressAsync("Enter");
         await Expect(page.Page.GetByText("Unsaved changes")).ToBeHiddenAsync();
-        await page.MoveAsync("calendars", "Sundays, 2 yearly days, 2 single days, 1 window");
-        await page.ShootAsync("calendars");
+        await page.NavigateInAppAsync("calendars", "Sundays, 2 yearly days, 2 single days, 1 window");
+        await page.TakeScreenshotAsync("calendars");
     }
 
-    private static async Task ImportAsync(UiPage page, string text, string told)
+    private static async Task ImportAsync(UiPage page, string text, string expectedText)
     {
         var file = new FilePayload { Name = "holidays.ics", MimeType = "text/calendar", Buffer = Encoding.UTF8.GetBytes(text) };
         await page.Page.GetByLabel("iCalendar file").SetInputFilesAsync(file);
-        await page.UntilSaysAsync(told);
+        await page.WaitForTextAsync(expectedText);
     }
 }

@@ -20,32 +20,32 @@ public sealed class ByHandSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/resend/edit");
         await page.OpenSectionsAsync();
         await page.Page.GetByLabel("Mark stderr lines").PressAsync("Space");
-        await page.Named(AriaRole.Button, "Add an input").PressAsync("Enter");
-        await page.Named(AriaRole.Group, "Input 3").GetByLabel("Kind").SelectOptionAsync("date");
-        await page.EnterAsync("Input name", "day");
-        await page.EnterAsync("Hint", "Invoices written on this day");
-        await page.ShootAsync("editor-inputs");
-        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.UntilAtAsync("jobs/resend");
-        await page.MoveAsync("jobs/resend?tab=definition", "kind: date");
+        await page.FindByRole(AriaRole.Button, "Add an input").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Group, "Input 3").GetByLabel("Kind").SelectOptionAsync("date");
+        await page.FillAndSubmitAsync("Input name", "day");
+        await page.FillAndSubmitAsync("Hint", "Invoices written on this day");
+        await page.TakeScreenshotAsync("editor-inputs");
+        await page.FindByRole(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.WaitForAddressAsync("jobs/resend");
+        await page.NavigateInAppAsync("jobs/resend?tab=definition", "kind: date");
 
         using var refused = await Node.Http.PostAsJsonAsync("/api/jobs/resend/run", new { inputs = new { region = "mars" } });
         Assert.Equal(HttpStatusCode.Conflict, refused.StatusCode);
         Assert.Contains("must be one of eu, us", await refused.Content.ReadAsStringAsync());
 
-        await page.Named(AriaRole.Button, "Run now").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Run now").PressAsync("Enter");
         await page.Page.GetByLabel("Invoices written").FillAsync("2027-01-31");
         await page.Page.GetByLabel("Region").SelectOptionAsync("us");
-        await page.AssertEveryLookAsync("run-inputs");
-        await page.EnterAsync("Note", "$(date); <b>");
+        await page.AssertAllLayoutsAsync("run-inputs");
+        await page.FillAndSubmitAsync("Note", "$(date); <b>");
         var output = page.Page.GetByRole(AriaRole.Log);
         await Expect(output).ToContainTextAsync("2027-01-31 us $(date); <b>");
         await Expect(output.Locator(".stderr")).ToContainTextAsync("two have no address");
         Assert.True(await output.EvaluateAsync<bool>("o => o.scrollWidth <= o.clientWidth && o.clientHeight < 160"), "Not wrapped, or higher than its lines.");
         await Expect(page.Page.Locator("[data-label=CPU]")).ToContainTextAsync("s");
-        await page.AssertEveryLookAsync("execution-ended");
+        await page.AssertAllLayoutsAsync("execution-ended");
 
-        await page.Named(AriaRole.Button, "Run again").PressAsync("Enter");
+        await page.FindByRole(AriaRole.Button, "Run again").PressAsync("Enter");
         await Expect(page.Page.GetByLabel("Region")).ToHaveValueAsync("us");
     }
 
@@ -64,8 +64,8 @@ public sealed class ByHandSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("executions/" + id);
 
         await Expect(page.Page.GetByText("row 600.")).ToBeInViewportAsync();
-        await page.Named(AriaRole.Button, "Show earlier lines (100)").PressAsync("Enter");
-        await page.UntilSaysAsync("row 1.");
+        await page.FindByRole(AriaRole.Button, "Show earlier lines (100)").PressAsync("Enter");
+        await page.WaitForTextAsync("row 1.");
     }
 
     [Fact]
@@ -78,29 +78,29 @@ public sealed class ByHandSpec(UiCluster ui)
         using var holding = await Node.Http.PostAsync("/api/jobs/vacuum/run", null);
         await using var page = await ui.OpenAsync("jobs/stock?tab=backfill");
 
-        await page.EnterAsync("From", day + "T00:00");
-        await page.UntilSaysAsync("5 missing, 0 already executed.");
-        await page.AssertEveryLookAsync("backfill");
-        await page.EnterAsync("Max parallel", "3");
-        await page.Named(AriaRole.Button, "Cancel remaining runs").PressAsync("Enter");
-        await page.UntilSaysAsync("2 cancelled");
-        await page.ShootAsync("backfill-under-way");
-        await page.MoveAsync("queue", "1 of 1 slots used, 3 waiting");
-        await page.AssertEveryLookAsync("queue");
+        await page.FillAndSubmitAsync("From", day + "T00:00");
+        await page.WaitForTextAsync("5 missing, 0 already executed.");
+        await page.AssertAllLayoutsAsync("backfill");
+        await page.FillAndSubmitAsync("Max parallel", "3");
+        await page.FindByRole(AriaRole.Button, "Cancel remaining runs").PressAsync("Enter");
+        await page.WaitForTextAsync("2 cancelled");
+        await page.TakeScreenshotAsync("backfill-under-way");
+        await page.NavigateInAppAsync("queue", "1 of 1 slots used, 3 waiting");
+        await page.AssertAllLayoutsAsync("queue");
         using var killed = await Node.Http.PostAsync(holding.Headers.Location + "/kill", null);
         killed.EnsureSuccessStatusCode();
-        await page.UntilSaysAsync("0 of 1 slots used");
-        await page.MoveAsync("jobs/stock", "2 of 3 succeeded");
+        await page.WaitForTextAsync("0 of 1 slots used");
+        await page.NavigateInAppAsync("jobs/stock", "2 of 3 succeeded");
         await Expect(page.Page.Locator(".lengths rect")).ToHaveCountAsync(3);
-        await page.UntilSaysAsync("Due in Europe/Berlin");
-        await page.ShootAsync("job-three-runs");
+        await page.WaitForTextAsync("Due in Europe/Berlin");
+        await page.TakeScreenshotAsync("job-three-runs");
 
-        await page.MoveAsync($"timeline?day={day}&label=pool%3Dnone", "0 total");
+        await page.NavigateInAppAsync($"timeline?day={day}&label=pool%3Dnone", "0 total");
         await page.ChooseLabelAsync("pool=warehouse");
-        await page.UntilSaysAsync("3 total");
+        await page.WaitForTextAsync("3 total");
         await page.Page.Locator(".tallies").GetByText("1 failed").PressAsync("Enter");
-        await page.Named(AriaRole.Region, "Run history").GetByRole(AriaRole.Link).PressAsync("Enter");
-        await page.UntilSaysAsync("(10:00 in UTC)");
+        await page.FindByRole(AriaRole.Region, "Run history").GetByRole(AriaRole.Link).PressAsync("Enter");
+        await page.WaitForTextAsync("(10:00 in UTC)");
     }
 
     [Fact]
@@ -108,24 +108,24 @@ public sealed class ByHandSpec(UiCluster ui)
     {
         await Node.PutJobAsync("to-archive", new { schedule = "0 3 * * *", work = new { kind = "noop" }, labels = new { pool = "archive" } });
         await using var page = await ui.OpenAsync("jobs?state=paused", width: 390);
-        await page.Named(AriaRole.Button, "Pause by label").PressAsync("Enter");
-        await page.EnterAsync("For example team", "archive");
-        await page.UntilSaysAsync("'archive' is not a valid label");
+        await page.FindByRole(AriaRole.Button, "Pause by label").PressAsync("Enter");
+        await page.FillAndSubmitAsync("For example team", "archive");
+        await page.WaitForTextAsync("'archive' is not a valid label");
         await page.Page.GetByLabel("For example team").FillAsync("pool=archive");
         await page.Page.GetByLabel("Until").FillAsync("2099-01-01T12:00");
-        await Expect(page.Named(AriaRole.Region, "In the next 24 hours")).ToContainTextAsync("to-archive");
-        await page.AssertEveryLookAsync("pause");
-        await page.EnterAsync("Reason", "It is being moved");
-        await page.UntilSaysAsync("until 2099-01-01 12:00:00 UTC+01:00");
-        await page.ShootAsync("pauses");
-        await page.Named(AriaRole.Button, "Undo").PressAsync("Enter");
+        await Expect(page.FindByRole(AriaRole.Region, "In the next 24 hours")).ToContainTextAsync("to-archive");
+        await page.AssertAllLayoutsAsync("pause");
+        await page.FillAndSubmitAsync("Reason", "It is being moved");
+        await page.WaitForTextAsync("until 2099-01-01 12:00:00 UTC+01:00");
+        await page.TakeScreenshotAsync("pauses");
+        await page.FindByRole(AriaRole.Button, "Undo").PressAsync("Enter");
         await Expect(page.Page.GetByText("It is being moved")).ToHaveCountAsync(0);
 
-        await page.Named(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
-        await page.EnterAsync("Reason", "Power is cut");
-        await page.UntilSaysAsync("All jobs are paused: Power is cut");
-        await page.Named(AriaRole.Button, "Resume").PressAsync("Enter");
-        await page.UntilSaysAsync("Removed the pause on all jobs");
+        await page.FindByRole(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
+        await page.FillAndSubmitAsync("Reason", "Power is cut");
+        await page.WaitForTextAsync("All jobs are paused: Power is cut");
+        await page.FindByRole(AriaRole.Button, "Resume").PressAsync("Enter");
+        await page.WaitForTextAsync("Removed the pause on all jobs");
         Assert.Empty((await Node.GetAsync("/api/pauses")).GetProperty("items").EnumerateArray());
     }
 }

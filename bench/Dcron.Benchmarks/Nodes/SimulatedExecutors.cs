@@ -1,0 +1,86 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Configuration;
+using Dcron.Actors;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Links.Uplinks;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Settings;
+using Dcron.Core.Links;
+using Dcron.Node.Configuration;
+using Dcron.Runners;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Simulates many linked executors in one child process. Each has the real actors and its own connections, but no start ledger file and no port.</summary>
+internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int count) : IDisposable
+{
+    public const string Verb = "as-crowd";
+    public const int Pools = 10;
+
+    private readonly Process process = Process.Start(
+        new ProcessStartInfo(
+            "dotnet", [typeof(SimulatedExecutors).Assembly.Location, Verb, $"{first}", $"{count}", $"akka.cluster.seed-nodes={seed.Address}", .. seed.Settings])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            // Minimize their CPU use, because they simulate other machines. Each garbage collection scans a thread of every executor.
+            Environment = { ["DOTNET_GCgen0size"] = "10000000", ["DOTNET_TieredPGO"] = "0", ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0" },
+        })!;
+
+    public int ProcessId => process.Id;
+
+    /// <summary>Waits until every executor has received a scheduler's hello message.</summary>
+    public async Task WaitForAllHellosAsync()
+    {
+        using var timeout = new CancellationTokenSource(Schedulers.WaitTimeout, TimeProvider.System);
+        var line = await process.StandardOutput.ReadLineAsync(timeout.Token);
+        if (line is not "") throw new BenchException(line ?? "a crowd has ended");
+    }
+
+    /// <summary>Discards the hello messages received so far, so that the next wait detects a new scheduler.</summary>
+    public Task ResetHellosAsync() => process.StandardInput.WriteLineAsync();
+
+    public void Dispose()
+    {
+        process.Kill();
+        process.WaitForExit();
+        process.Dispose();
+    }
+
+    /// <summary>The child process's entry point. Returns when standard input closes.</summary>
+    public static int Run(int first, int count, string[] set)
+    {
+        var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
+        var system = ActorSystem.Create(
+            "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
+        var common = DcronSettings.From(config.Hocon) with { StartsFile = null };
+        var (greeted, missing) = (new ConcurrentDictionary<int, bool>(), count);
+        foreach (var number in Enumerable.Range(first, count))
+        {
+            var (settings, peers, clock) = (common with { NodeName = $"worker-{number:00000}" }, new LinkedPeers(), TimeProvider.System);
+            var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
+            var runners = new RunnerSet(new NoopRunner());
+            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null));
+            var uplink = new Uplink(executor, peers, () => RecordHello(number), _ => Console.WriteLine($"{self.Name} was taken out"), _ => { });
+            system.ActorOf(Props.Create<UplinkActor>(new ClusterContact(config.Seeds), new LinkCall(self, 0, 0), uplink, clock));
+        }
+
+        while (Console.ReadLine() is not null)
+        {
+            missing = count;
+            greeted.Clear();
+        }
+
+        return 0;
+
+        void RecordHello(int number)
+        {
+            if (greeted.TryAdd(number, true) && Interlocked.Decrement(ref missing) == 0) Console.WriteLine();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution. Due is in Unix seconds, and the other times in milliseconds.</summary>
+internal sealed class PackedResult
+{
+    public required JobId Job { get; init; }
+    public required long Due { get; init; }
+    public required string Node { get; init; }
+    public required long Order { get; init; }
+    public required bool IsTombstone { get; init; }
+    public required Trigger Trigger { get; init; }
+    public required long Revision { get; init; }
+    public required int? ExitCode { get; init; }
+    public required long? Planned { get; init; }
+    public required long? ToStart { get; init; }
+    public required long Started { get; init; }
+    public required long Finished { get; init; }
+    public required ResourceUsage? Usage { get; init; }
+
+    /// <summary>The previously read entry of the same execution, from another node or a duplicate. Usually null.</summary>
+    public PackedResult? Previous { get; set; }
+
+    public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(Due));
+
+    /// <summary>Whether the execution has a result that no tombstone invalidates.</summary>
+    public bool HasValidResult => Previous is null ? !IsTombstone : GetLatestPerNode().Any(end => !end.IsTombstone);
+
+    public IEnumerable<PackedResult> GetLatestPerNode()
+    {
+        if (Previous is null) return [this];
+        var all = new List<PackedResult>();
+        for (var end = this; end is not null; end = end.Previous) all.Add(end);
+        return all.OrderByDescending(end => end.Order).DistinctBy(end => end.Node);
+    }
+
+    public IEnumerable<AttemptRecord> ToRecords() => GetLatestPerNode().Where(end => !end.IsTombstone).Select(end => end.ToRecord());
+
+    /// <summary>Merges the packed results with the execution's rows.</summary>
+    /// <param name="inRows">The execution's rows, or null. They must include output, which affects their evidence score.</param>
+    public RecordedExecution MergeWith(RecordedExecution? inRows)
+    {
+        if (inRows is null && Previous is null) return new RecordedExecution(Id, [ToRecord()]);
+        var best = (inRows?.Attempts ?? []).Concat(ToRecords()).GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.ChooseBetter));
+        return new RecordedExecution(Id, [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]);
+    }
+
+    private static DateTimeOffset? ToInstant(long? millis) => millis is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(millis.Value);
+
+    private AttemptRecord ToRecord()
+    {
+        var result = new AttemptResult(Outcome.Succeeded, ExitCode, "", ToInstant(Started), DateTimeOffset.FromUnixTimeMilliseconds(Finished)) { Usage = Usage };
+        return new(new AttemptId(Id, Node, 1), Trigger, Revision, result, "", 0, HistoryPolicy.Default)
+        {
+            ToStartAt = ToInstant(ToStart),
+            PlannedAt = ToInstant(Planned),
+        };
+    }
+}

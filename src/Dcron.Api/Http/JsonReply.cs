@@ -1,0 +1,36 @@
+using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Api.Http;
+
+/// <summary>Sends a record of <see cref="Dcron.Contracts.Responses"/> as the response.</summary>
+internal sealed class JsonReply(byte[] body, int status, string contentType) : IResult
+{
+    public const string ContentType = "application/json";
+
+    private static readonly JsonSerializerOptions Options = new(ApiJson.WriteOptions)
+    {
+        Converters = { new DocumentResponseConverter<JobResponse>(), new DocumentResponseConverter<CalendarResponse>() },
+    };
+
+    /// <summary>Serializes the whole response before sending it, so that an error can still be reported as problem details.</summary>
+    public static JsonReply Create<T>(T response, int status = StatusCodes.Status200OK, string contentType = ContentType) =>
+        new(JsonSerializer.SerializeToUtf8Bytes(response, GetTypeInfo<T>()), status, contentType);
+
+    /// <summary>Sends a potentially large response while serializing it.</summary>
+    public static IResult Streamed<T>(T response) => TypedResults.Json(response, GetTypeInfo<T>(), ContentType);
+
+    public static IResult List<T>(IEnumerable<T> items, string? next = null) => Streamed(new ListResponse<T>([.. items], next));
+
+    public Task ExecuteAsync(HttpContext httpContext)
+    {
+        var response = httpContext.Response;
+        response.StatusCode = status;
+        response.ContentType = contentType;
+        response.ContentLength = body.Length;
+        return response.Body.WriteAsync(body, httpContext.RequestAborted).AsTask();
+    }
+
+    private static JsonTypeInfo<T> GetTypeInfo<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
+}

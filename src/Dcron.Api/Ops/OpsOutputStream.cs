@@ -1,0 +1,63 @@
+using Dcron.Actors.Protocol;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>Streams an ops command's output as plain text, line by line.</summary>
+internal sealed class OpsOutputStream : IResult
+{
+    private readonly CancellationTokenSource ended;
+    private readonly IAsyncEnumerator<string> lines;
+    private readonly bool isEndless;
+
+    private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
+    {
+        (this.ended, isEndless) = (ended, command.IsEndless);
+        lines = command.Run(values, ended.Token).GetAsyncEnumerator(ended.Token);
+    }
+
+    /// <summary>Waits for the first line, unless the command is endless, so that an early error becomes a problem response instead of a truncated one.</summary>
+    /// <exception cref="OpsRefusedException">The command cannot be executed.</exception>
+    public static async Task<IResult> BeginAsync(OpsCommand command, OpsValues values, CancellationToken aborted, CancellationToken stopping)
+    {
+        var answer = new OpsOutputStream(command, values, CancellationTokenSource.CreateLinkedTokenSource(aborted, stopping));
+        try
+        {
+            return answer.isEndless || await answer.lines.MoveNextAsync() ? answer : Results.Text("");
+        }
+        catch
+        {
+            answer.ended.Dispose();
+            throw;
+        }
+    }
+
+    public async Task ExecuteAsync(HttpContext httpContext)
+    {
+        var response = httpContext.Response;
+        response.ContentType = "text/plain; charset=utf-8";
+        response.Headers["X-Accel-Buffering"] = "no"; // Disables nginx buffering.
+        try
+        {
+            if (isEndless) await response.Body.FlushAsync(ended.Token);
+            else await response.WriteAsync(lines.Current + "\n", ended.Token);
+            while (await lines.MoveNextAsync())
+            {
+                await response.WriteAsync(lines.Current + "\n", ended.Token);
+                if (isEndless) await response.Body.FlushAsync(ended.Token);
+            }
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            await response.WriteAsync($"Output interrupted: {e.Message}\n", ended.Token);
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            // The client disconnected or the node is stopping.
+        }
+        finally
+        {
+            await lines.DisposeAsync();
+            ended.Dispose();
+        }
+    }
+}

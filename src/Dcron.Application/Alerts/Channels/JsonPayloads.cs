@@ -1,0 +1,62 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Alerts;
+using Dcron.Core.Documents;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>Renders the request bodies for webhook, Slack and Teams channels.</summary>
+internal static class JsonPayloads
+{
+    private static readonly JsonSerializerOptions Options = new() { Encoder = JobDocument.WriterOptions.Encoder };
+
+    public static byte[] Webhook(Notification notification)
+    {
+        var (delivery, alerts) = (notification.Message.Delivery, notification.ListedAlerts());
+        var (cluster, kind, title) = (notification.Cluster, notification.PrimaryAlert.Kind.ToName(), notification.Title);
+        var omitted = delivery.Omitted + notification.Message.Alerts.Length - alerts.Count;
+        var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted };
+        return JsonSerializer.SerializeToUtf8Bytes(body, Options);
+
+        JsonNode WithLink(Alert alert)
+        {
+            var json = JsonSerializer.SerializeToNode(alert.ToResponse(), ApiJson.Writer<AlertResponse>())!;
+            json["link"] = notification.Link(alert.Page);
+            return json;
+        }
+    }
+
+    public static byte[] Slack(Notification notification)
+    {
+        var sections = notification.Sections.Select(section =>
+            (section.Link is null ? $"*{Escape(section.Headline)}*" : $"*<{section.Link}|{Escape(section.Headline)}>*") + $" ({Escape(notification.Cluster)})"
+            + string.Concat(section.Facts.Select(fact => $"\n{fact.Name}: {Escape(fact.Value)}"))
+            + (section.Output.Length > 0 ? $"\n```\n{Escape(section.Output)}\n```" : ""));
+        return JsonSerializer.SerializeToUtf8Bytes(new { text = string.Join("\n\n", sections), unfurl_links = false }, Options);
+
+        // Keeps job output from mentioning users or closing its code block.
+        static string Escape(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").Replace('`', '\'');
+    }
+
+    /// <summary>Renders an Adaptive Card. It uses text runs, which are not parsed as Markdown.</summary>
+    public static byte[] Teams(Notification notification)
+    {
+        List<object> body = [];
+        foreach (var section in notification.Sections)
+        {
+            body.Add(Line($"{section.Headline} ({notification.Cluster})", "Large", "Bolder", section.IsProblem ? "Attention" : "Good"));
+            body.AddRange(section.Facts.Select(fact => Line($"{fact.Name}: {fact.Value}")));
+            if (section.Output.Length > 0) body.Add(Line(section.Output, "Small", fontType: "Monospace"));
+            var actions = section.Facts.Where(fact => fact.Name == Notification.RunbookFact).Prepend((Name: "Open", Value: section.Link ?? ""))
+                .Where(link => link.Value.Length > 0).Select(link => new { type = "Action.OpenUrl", title = link.Name, url = link.Value }).ToList();
+            if (actions.Count > 0) body.Add(new { type = "ActionSet", actions });
+        }
+
+        var card = new { contentType = "application/vnd.microsoft.card.adaptive", content = new { type = "AdaptiveCard", version = "1.4", body } };
+        return JsonSerializer.SerializeToUtf8Bytes(new { type = "message", summary = notification.Subject, attachments = new[] { card } }, Options);
+
+        static object Line(string text, string spacing = "None", string weight = "Default", string color = "Default", string fontType = "Default") =>
+            new { type = "RichTextBlock", spacing, inlines = new[] { new { type = "TextRun", text, weight, color, fontType } } };
+    }
+}

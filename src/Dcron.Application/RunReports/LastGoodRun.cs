@@ -1,0 +1,99 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.RunReports;
+
+namespace Dcron.Application.RunReports;
+
+/// <summary>Lists a job's audit log entries, newest first.</summary>
+public delegate Task<Page<AuditEntry>> JobAuditSource(JobId job, string? cursor, int limit, CancellationToken cancel);
+
+/// <summary>Compares a failed run with the last successful one, including the edits between them.</summary>
+/// <param name="audit">If null, the authors of edits are not reported.</param>
+internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bool maskSecrets)
+{
+    private const int MaxPages = 5;
+    private const int MaxEdits = 12;
+    private const int MaxValueLength = 400;
+
+    private static readonly JsonSerializerOptions JsonOptions = new() { Encoder = JobDocument.WriterOptions.Encoder };
+
+    public async Task<RunComparison> CompareAsync(JobView job, ExecutionView failed, CancellationToken cancel)
+    {
+        var good = await FindLastSuccessAsync(failed.Id, cancel);
+        if (maskSecrets) (job, failed, good) = (Masking.Apply(job), Masking.Apply(failed), good is null ? null : Masking.Apply(good));
+        var comparison = RunComparison.Compare(failed, good);
+        if (good is null || good.Revision == failed.Revision) return comparison;
+
+        var earlier = await client.ListEarlierAsync(failed.Id.Job, cancel) ?? [];
+        if (maskSecrets) earlier = [.. earlier.Select(one => Masking.Apply(one)).OfType<EarlierDefinition>()];
+        var edits = await ReadEditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
+        var (before, after) = (FindDocument(good.Revision, job, earlier), FindDocument(failed.Revision, job, earlier));
+        return comparison with
+        {
+            Edits = before is null || after is null ? [] : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
+            Authors = [.. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct()],
+            EditedAt = edits.FirstOrDefault()?.At ?? earlier.FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)?.Until,
+        };
+    }
+
+    private async Task<ExecutionView?> FindLastSuccessAsync(ExecutionId failed, CancellationToken cancel)
+    {
+        var query = new ExecutionQuery { Job = failed.Job, Outcomes = [Outcome.Succeeded], To = failed.Due };
+        string? cursor = null;
+        for (var pages = 0; pages < MaxPages; pages++)
+        {
+            var page = await client.FindExecutionsAsync(query, cursor, 1, cancel);
+            if (page.Items is [var good, ..]) return await client.FindExecutionAsync(good.Id, cancel);
+            if ((cursor = page.Next) is null) break;
+        }
+
+        return null;
+    }
+
+    private async Task<List<AuditEntry>> ReadEditsAsync(JobId job, long after, long through, CancellationToken cancel)
+    {
+        try
+        {
+            var entries = audit is null ? [] : (await audit(job, null, 100, cancel)).Items;
+            return [.. entries.Where(one => one.RevisionAfter > after && one.RevisionAfter <= through && one.RevisionBefore != one.RevisionAfter)
+                .Where(one => one is { Outcome: AuditOutcome.Done, After: not null }).DistinctBy(one => one.RevisionAfter)];
+        }
+        catch (SchedulerUnavailableException)
+        {
+            // A report without authors is better than no report.
+            return [];
+        }
+    }
+
+    // A revision that is missing between retained ones differs from the next only in descriptive fields. One older than all of them may have been dropped.
+    private static JsonObject? FindDocument(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
+    {
+        if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision) return null;
+        var kept = earlier.LastOrDefault(one => one.Revision >= revision);
+        return (kept is null ? JsonNode.Parse(JobDocument.ToJson(job.Definition)) : JsonNode.Parse(kept.Document.AsSpan())) as JsonObject;
+    }
+
+    // For multi-line values, shows only the range from the first to the last changed line.
+    private static Difference ToDifference(DocumentChange change)
+    {
+        var (before, after) = (SplitLines(change.Before), SplitLines(change.After));
+        var head = before.AsSpan().CommonPrefixLength(after);
+        var tail = before.Skip(head).Reverse().Zip(after.Skip(head).Reverse(), (one, other) => one == other).TakeWhile(same => same).Count();
+        var (was, isNow) = (string.Join('\n', before[head..^tail]), string.Join('\n', after[head..^tail]));
+        var from = Math.Max(0, was.AsSpan().CommonPrefixLength(isNow) - (MaxValueLength / 2));
+        return new Difference(change.Field, Truncate(was), Truncate(isNow));
+
+        string Truncate(string text) => (from > 0 ? "…" : "") + (text.Length - from > MaxValueLength ? text[from..(from + MaxValueLength)] + "…" : text[from..]);
+    }
+
+    private static string[] SplitLines(JsonNode? value) => (value is JsonValue ? value.ToString() : value?.ToJsonString(JsonOptions))?.Split('\n') ?? [];
+}

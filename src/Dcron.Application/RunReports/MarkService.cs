@@ -1,0 +1,59 @@
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.RunReports;
+
+namespace Dcron.Application.RunReports;
+
+/// <param name="Execution">The execution that records the mark in the history.</param>
+/// <param name="IsNew">False if the due time was already marked. It then keeps its first reason.</param>
+public sealed record Mark(ExecutionId DueTime, ExecutionId Execution, bool IsNew);
+
+/// <summary>Marks a due time that was repaired outside Dcron as succeeded, after checking its current state.</summary>
+public sealed class MarkService(GuardedClient client, TimeProvider clock)
+{
+    /// <param name="id">Any execution of the due time, or the ID that a skipped one would have had.</param>
+    /// <returns>Null if the job, execution or due time does not exist.</returns>
+    /// <exception cref="RefusalException">The due time cannot be marked.</exception>
+    public async Task<Mark?> MarkAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
+    {
+        Problem[] missing = string.IsNullOrWhiteSpace(note.Reason) ? [new Problem("reason", "is required", "loaded the file manually")] : [];
+        RefusalException.ThrowIfAny([.. missing, .. note.Validate(clock.GetUtcNow())]);
+        if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job) return null;
+        if (WatchedJobs.WhyNoMark(job.Definition) is { } local) throw Refusal(local);
+
+        var original = (await client.FindExecutionAsync(id, cancel))?.InPlaceOf ?? id;
+        if (original.Due > clock.GetUtcNow()) throw Refusal($"{id} cannot be marked as succeeded because it is not due yet");
+        if (await new WorkflowReader(client, clock).GetStateAsync(job, original, cancel) is not { } due) return null;
+        if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier }) return new Mark(due.RerunTarget, earlier, IsNew: false);
+        if (!due.CanBeMarked) throw Refusal($"{id} cannot be marked as succeeded because {WhyNotMarkable(due)}");
+
+        var failed = due.Entry.Execution ?? due.RerunTarget;
+        var run = due.IsRerun ? await client.FindExecutionAsync(failed, cancel) : null;
+        var mark = new JobCommand.MarkSucceeded(due.RerunTarget, $"s{StableHash.Compute(failed.ToString()):x16}", note.Reason.Trim())
+        {
+            By = note.By,
+            BackfillId = run is { Trigger: Trigger.Backfill, InPlaceOf: null } ? failed.Suffix : "",
+            CheckedThrough = job.Last.Max(last => (DateTimeOffset?)last.At),
+        };
+        return await client.SendAsync(mark, cancel) switch
+        {
+            JobReply.Accepted accepted => new Mark(due.RerunTarget, due.RerunTarget with { Suffix = mark.Suffix }, accepted.Change != JobChange.None),
+            JobReply.NotFound => null,
+            var reply => throw RefusalException.FromReply(reply),
+        };
+    }
+
+    private static string WhyNotMarkable(DueFate due) => due.Fate switch
+    {
+        Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
+        Fate.Open => $"{(due.IsRerun ? "its rerun" : "it")} is still running or queued; wait for it to finish, or kill it",
+        Fate.Unknown => "the history has no result for it",
+        _ => "the job is paused and may still run it; resume the job first",
+    };
+
+    private static RefusalException Refusal(string reason) => RefusalException.FromReply(new JobReply.Refused(reason));
+}

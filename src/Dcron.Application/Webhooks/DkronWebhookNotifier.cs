@@ -1,0 +1,102 @@
+using System.Globalization;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Dkron;
+using Dcron.Application.Notifications;
+using Dcron.Core.Executions;
+
+namespace Dcron.Application.Webhooks;
+
+/// <summary>Calls Dkron's webhooks for the same executions that Dkron would call them for.</summary>
+public sealed class DkronWebhookNotifier(DkronWebhooks webhooks, string nodeName, IDcronClient client, WebhookSender sender, TimeProvider clock) : IExecutionNotifier
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(250);
+
+    // Output reaches the history shortly after the result. After this timeout, the outcome is sent without it.
+    private static readonly TimeSpan HistoryTimeout = TimeSpan.FromSeconds(30);
+
+    public async Task NotifyStartedAsync(ExecutionId execution, CancellationToken cancel)
+    {
+        if (webhooks.Before is not { } webhook) return;
+        var shown = ToDkronExecutions(await FindAsync(execution, cancel));
+        if (shown.Count > 0) await sender.SendAsync(() => webhook.CreateRequest(name => GetVariable(name, shown, success: false)), execution, cancel);
+    }
+
+    public async Task NotifyEndedAsync(OwedEnd execution, CancellationToken cancel)
+    {
+        if (webhooks.After is not { } webhook) return;
+        var since = clock.GetTimestamp();
+        var view = await FindAsync(execution.Id, cancel);
+        while (!IsFullyRecorded(view, execution) && clock.GetElapsedTime(since) < HistoryTimeout)
+        {
+            await Task.Delay(PollInterval, clock, cancel);
+            view = await FindAsync(execution.Id, cancel);
+        }
+
+        var shown = ToDkronExecutions(view);
+        if (shown.Count == 0) return;
+        await sender.SendAsync(() => webhook.CreateRequest(name => GetVariable(name, shown, execution.Outcome == Outcome.Succeeded)), execution.Id, cancel, RefreshAsync);
+
+        // The output may have been deleted meanwhile.
+        async Task RefreshAsync()
+        {
+            try
+            {
+                var fresh = await client.FindExecutionAsync(execution.Id, cancel);
+                shown = IsFullyRecorded(fresh, execution) && ToDkronExecutions(fresh) is { Count: > 0 } whole ? whole : shown.ConvertAll(one => one with { Output = null });
+            }
+            catch (SchedulerUnavailableException)
+            {
+                // Keep the output: it cannot be deleted while the scheduler is unavailable.
+            }
+        }
+    }
+
+    private async Task<ExecutionView?> FindAsync(ExecutionId id, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.FindExecutionAsync(id, cancel);
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return null;
+        }
+    }
+
+    private static bool IsFullyRecorded(ExecutionView? view, OwedEnd execution) => view?.Outcome == execution.Outcome && view.Attempts.All(a => a.Result is not null);
+
+    private static List<DkronExecution> ToDkronExecutions(ExecutionView? view) =>
+        [.. (view?.Attempts ?? []).Select(DkronExecution.From).OfType<DkronExecution>().OrderBy(e => e.Started)];
+
+    private string GetVariable(string name, List<DkronExecution> executions, bool success)
+    {
+        var last = executions[^1];
+        return name switch
+        {
+            "JobName" => last.Execution.Job.Value,
+            "ReportingNode" => nodeName,
+            "StartTime" => FormatTime(executions[0].Started),
+            "FinishedAt" => FormatTime(last.Finished),
+            "Success" => FormatBool(success),
+            "NodeName" => last.Node,
+            "Output" => last.Output ?? "",
+            "Report" => FormatReport(executions, success),
+            _ => throw new ArgumentOutOfRangeException(nameof(name), name, "There is no such variable."),
+        };
+    }
+
+    private string FormatReport(List<DkronExecution> executions, bool success)
+    {
+        string[] names = ["JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
+        string[] labels = ["Executed", "Reporting node", "Start time", "End time", "Success", "Node", "Output"];
+        var lines = labels.Zip(names, (label, name) => $"{label}: {GetVariable(name, executions, success)}");
+        var each = executions.Select(e => $"\t[Node]: {e.Node} [Start]: {FormatTime(e.Started)} [End]: {FormatTime(e.Finished)} [Success]: {FormatBool(e.Success)}");
+        return string.Join('\n', lines.Concat(each)) + "\n";
+    }
+
+    private static string FormatBool(bool value) => value ? "true" : "false";
+
+    // Go's time format. Year 1 means that the execution has not finished.
+    private static string FormatTime(DateTimeOffset? time) => (time ?? DateTimeOffset.MinValue).UtcDateTime.ToString("yyyy-MM-dd HH:mm:ss.FFFFFFF '+0000 UTC'", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,46 @@
+using Dcron.Cli.Commands;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Cli.Pbm;
+
+/// <summary>Runs and tab-completes a node's operator commands, which are grouped into palettes.</summary>
+internal sealed class OpsCommandClient(DcronApiClient api)
+{
+    private IReadOnlyList<OpsPaletteResponse>? palettes;
+
+    /// <summary>Runs a command and streams its output.</summary>
+    /// <exception cref="Failure">The server rejected the command or is unreachable.</exception>
+    public async Task RunAsync(string line, TextWriter output, CancellationToken cancel)
+    {
+        await foreach (var outputLine in api.RunOpsAsync(line, cancel))
+        {
+            output.WriteLine(outputLine);
+            output.Flush();
+        }
+    }
+
+    /// <summary>Returns the completions for a partial command line.</summary>
+    public async Task<IReadOnlyList<string>> SuggestAsync(string text, CancellationToken cancel)
+    {
+        palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;
+        var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        var done = text.EndsWith(' ') || words.Length == 0 ? words : words[..^1];
+        if (done.Length == 0) return [.. palettes.Select(each => each.Name), "help", "exit"];
+        if (done is ["help"]) return [.. palettes.Select(each => each.Name)];
+        if (palettes.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette) return [];
+        if (done.Length == 1) return [.. palette.Commands.Select(command => command.Name)];
+
+        var arguments = palette.Commands.FirstOrDefault(command => command.Name == done[1])?.Arguments ?? [];
+        if (arguments.FirstOrDefault(argument => argument.Switch == done[^1]) is { } named) return await SuggestValuesAsync(named, cancel);
+        var switches = arguments.Select(argument => argument.Switch).Where(each => !done.Contains(each));
+        return done.Length == 2 && arguments.Count > 0 ? [.. switches, .. await SuggestValuesAsync(arguments[0], cancel)] : [.. switches];
+    }
+
+    private async Task<IReadOnlyList<string>> SuggestValuesAsync(OpsArgumentItem argument, CancellationToken cancel) => argument.Name switch
+    {
+        "job" => [.. await Suggestions.JobsAsync(api, "", cancel)],
+        "node" => [.. await Suggestions.NodesAsync(api, "", cancel)],
+        _ => [],
+    };
+}

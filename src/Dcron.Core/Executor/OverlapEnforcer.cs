@@ -1,0 +1,165 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>Enforces overlap policies on an executor. A job is busy while an attempt is running or about to start, while a retryable failure awaits the scheduler's response, and while a retry is armed.</summary>
+/// <param name="onCleared">Called for each attempt that may start.</param>
+internal sealed class OverlapEnforcer(LedgerItems items, Action<LedgerItem> onCleared)
+{
+    private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecided = new();
+    private readonly HashSet<JobId> changedJobs = [];
+    private readonly List<OverlapEnd> attemptsToEnd = [];
+    private long sequence;
+
+    public int HeldCount { get; private set; }
+
+    public DateTimeOffset? NextDecision
+    {
+        get
+        {
+            if (changedJobs.Count > 0) return DateTimeOffset.MinValue;
+            while (undecided.TryPeek(out var item, out var order))
+            {
+                if (item is { Phase: LedgerPhase.Armed, OverlapState: OverlapState.Undecided }) return order.At;
+                undecided.Dequeue();
+            }
+
+            return null;
+        }
+    }
+
+    public void Add(LedgerItem item)
+    {
+        if (item.Attempt.Overlap != OverlapPolicy.Allow) undecided.Enqueue(item, (item.Attempt.StartAt, ++sequence));
+        // A retry either blocks the waiting attempts or is replaced by them, so re-evaluate the job.
+        if (HeldCount > 0 && IsRetry(item)) changedJobs.Add(item.Attempt.Id.Execution.Job);
+    }
+
+    /// <summary>Called when an attempt's state changes, so that attempts waiting for it are re-evaluated.</summary>
+    public void OnItemChanged(LedgerItem item)
+    {
+        if (item.OverlapState == OverlapState.Held) LeaveHold(item, OverlapState.Ending);
+        if (HeldCount > 0) changedJobs.Add(item.Attempt.Id.Execution.Job);
+    }
+
+    public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now)
+    {
+        if (changedJobs.Count == 0 && (NextDecision is not { } next || next > now)) return [];
+        attemptsToEnd.Clear();
+        foreach (var job in changedJobs)
+            if (FirstHeld(job) is { } item) ApplyPolicy(item, now);
+        changedJobs.Clear();
+        while (NextDecision is { } at && at <= now) ApplyPolicy(undecided.Dequeue(), now);
+        return [.. attemptsToEnd];
+    }
+
+    private void ApplyPolicy(LedgerItem item, DateTimeOffset now)
+    {
+        var policy = IsRetry(item) ? OverlapPolicy.Queue : item.Attempt.Overlap;
+        if (policy == OverlapPolicy.Replace) CancelReplacedAttempts(item, now);
+        if (FindBlocker(item, now) is not { } blocker)
+        {
+            if (item.OverlapState == OverlapState.Held)
+            {
+                LeaveHold(item, OverlapState.Cleared);
+                item.MarkOverlapWaitEnded(now);
+            }
+
+            item.OverlapState = OverlapState.Cleared;
+            onCleared(item);
+        }
+        else if (policy == OverlapPolicy.Skip)
+        {
+            End(item, Outcome.Skipped, $"overlap: {blocker.Attempt.Id.Execution} was still open");
+        }
+        else if (item.OverlapState == OverlapState.Undecided)
+        {
+            item.OverlapState = OverlapState.Held;
+            HeldCount++;
+        }
+    }
+
+    private void CancelReplacedAttempts(LedgerItem item, DateTimeOffset now)
+    {
+        for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
+        {
+            if (other == item || other.OverlapState == OverlapState.Ending || !IsReplacedBy(other, item, now)) continue;
+            End(other, Outcome.Cancelled, $"replaced by {item.Attempt.Id.Execution}");
+        }
+    }
+
+    private static bool IsReplacedBy(LedgerItem other, LedgerItem item, DateTimeOffset now) => other.Phase switch
+    {
+        LedgerPhase.Running => true,
+        LedgerPhase.Armed => IsRetry(other) || IsAboutToStart(other, now) || (other.OverlapState == OverlapState.Held && Precedes(other, item)),
+        _ => false,
+    };
+
+    private void End(LedgerItem item, Outcome outcome, string reason)
+    {
+        if (item.OverlapState == OverlapState.Held) LeaveHold(item, OverlapState.Ending);
+        item.OverlapState = OverlapState.Ending;
+        attemptsToEnd.Add(new OverlapEnd(item.Attempt, outcome, reason));
+    }
+
+    private void LeaveHold(LedgerItem item, OverlapState turn)
+    {
+        item.OverlapState = turn;
+        HeldCount--;
+    }
+
+    private LedgerItem? FindBlocker(LedgerItem item, DateTimeOffset now)
+    {
+        for (var other = FindLastOfSameJob(item); other is not null; other = other.Earlier)
+            if (other != item && Blocks(other, item, now)) return other;
+        return null;
+    }
+
+    private static bool Blocks(LedgerItem other, LedgerItem item, DateTimeOffset now)
+    {
+        switch (other.Phase)
+        {
+            case LedgerPhase.Running:
+                return true;
+            case LedgerPhase.Finished:
+                return other is { IsAckedByScheduler: false, Attempt.RetryPossible: true, Result.Outcome: Outcome.Failed or Outcome.TimedOut }
+                    && other.Attempt.Id.Execution != item.Attempt.Id.Execution;
+            case LedgerPhase.Armed when other.OverlapState != OverlapState.Ending:
+                return IsAboutToStart(other, now)
+                    || (IsRetry(other) && !IsRetry(item))
+                    || (other.OverlapState == OverlapState.Held && Precedes(other, item));
+            default:
+                return false;
+        }
+    }
+
+    // Attempts that allow overlap, such as forced runs, always stay undecided.
+    private static bool IsAboutToStart(LedgerItem other, DateTimeOffset now) =>
+        other.OverlapState == OverlapState.Cleared || (other.Attempt.Overlap == OverlapPolicy.Allow && other.OverlapState == OverlapState.Undecided && other.Attempt.StartAt <= now);
+
+    private LedgerItem? FirstHeld(JobId job)
+    {
+        LedgerItem? first = null;
+        for (var item = items.FindLast(job); item is not null; item = item.Earlier)
+            if (item.OverlapState == OverlapState.Held && (first is null || Precedes(item, first))) first = item;
+        return first;
+    }
+
+    private static bool Precedes(LedgerItem a, LedgerItem b)
+    {
+        if (IsRetry(a) != IsRetry(b)) return IsRetry(a);
+        return a.Attempt.StartAt != b.Attempt.StartAt ? a.Attempt.StartAt < b.Attempt.StartAt : WasArmedBefore(a, b);
+    }
+
+    private static bool WasArmedBefore(LedgerItem a, LedgerItem b)
+    {
+        for (var item = b.Earlier; item is not null; item = item.Earlier)
+            if (item == a) return true;
+        return false;
+    }
+
+    private static bool IsRetry(LedgerItem item) => item.Attempt.Id.Number > 1;
+
+    private LedgerItem? FindLastOfSameJob(LedgerItem item) => items.FindLast(item.Attempt.Id.Execution.Job);
+}

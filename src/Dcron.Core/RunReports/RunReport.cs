@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.RunReports;
+
+/// <summary>The outcomes of all due times in a time window, with their causes.</summary>
+/// <param name="Steps">The counts per time bucket, oldest first.</param>
+/// <param name="Groups">Groups that need attention come first. At most <see cref="MaxGroups"/>.</param>
+/// <param name="Notes">Sentences that explain what the counts or groups omit.</param>
+/// <param name="IsComplete">False if some jobs could not be counted.</param>
+public sealed record RunReport(
+    RunReportQuestion Question, RunReportCounts Counts, ImmutableArray<RunReportStep> Steps, ImmutableArray<RunReportGroup> Groups,
+    ImmutableArray<string> Notes, bool IsComplete)
+{
+    public const int MaxGroups = 50;
+
+    /// <summary>The number of problems: groups that need attention plus other alerts, including unlisted ones.</summary>
+    public int ProblemCount { get; init; }
+
+    /// <summary>How many of <see cref="ProblemCount"/> have since recovered, because their jobs succeeded or their alerts resolved.</summary>
+    public int Recovered { get; init; }
+
+    /// <summary>At most <see cref="MaxGroups"/>.</summary>
+    public ImmutableArray<ReportedAlert> Alerts { get; init; } = [];
+
+    public bool IsAllClear => IsComplete && ProblemCount == 0;
+
+    public string Verdict => ProblemCount switch
+    {
+        0 when !IsComplete => "The report is incomplete",
+        0 when Counts.Due == 0 => "No runs were scheduled",
+        0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
+        1 when Recovered == 1 => "1 problem, since recovered",
+        1 => "1 problem needs attention",
+        _ when Recovered > 0 => $"{ProblemCount:N0} problems, {(Recovered == ProblemCount ? "all" : $"{Recovered:N0}")} since recovered",
+        _ => $"{ProblemCount:N0} problems need attention",
+    };
+}
+
+/// <summary>The number of due times per outcome.</summary>
+public sealed class RunReportCounts
+{
+    private readonly long[] counts = new long[(int)Fate.Unknown + 1];
+
+    public long Due => counts.Sum();
+
+    public long this[Fate fate] => counts[(int)fate];
+
+    /// <summary>The first three outcomes always, and the others if their count is not zero.</summary>
+    public IEnumerable<Fate> DisplayedFates => Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
+
+    public override string ToString() => string.Join(", ", DisplayedFates.Select(fate => $"{this[fate]:N0} {fate.DisplayName()}").Prepend($"{Due:N0} scheduled"));
+
+    internal void Add(Fate fate, int count = 1) => counts[(int)fate] += count;
+}
+
+public sealed record RunReportStep(DateTimeOffset From, RunReportCounts Counts);
+
+/// <summary>All due times affected by one cause.</summary>
+/// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
+/// <param name="Roots">The root failures. The first represents the group: it is the latest of those that blocked the most runs.</param>
+/// <param name="Downstream">The due times that the roots blocked, nearest first.</param>
+public sealed record RunReportGroup(string Cause, ImmutableArray<DueFate> Roots, ImmutableArray<DueFate> Downstream)
+{
+    /// <summary>The maximum number of due times in one rerun request.</summary>
+    public const int MaxReruns = 1000;
+
+    public DueFate Root => Roots[0];
+
+    public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
+
+    /// <summary>The roots to rerun: the latest of each job, up to the number of missed due times that dependent jobs retain.</summary>
+    public ImmutableArray<ExecutionId> Reruns =>
+        field.IsDefault ? field = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.RerunTarget)] : field;
+
+    /// <summary>Steps waiting for the latest roots. Unlike <see cref="Downstream"/>, it includes steps counted under another failed parent.</summary>
+    public ImmutableArray<DueFate> Blocked { get; init; } = [];
+
+    /// <summary>Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.</summary>
+    public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
+
+    /// <summary>All executions that must be rerun for the blocked steps to run.</summary>
+    public IEnumerable<ExecutionId> Repairs => Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.RerunTarget)).Take(MaxReruns);
+
+    /// <summary>The jobs that did not run as a result.</summary>
+    public IEnumerable<JobId> BlockedJobs => Downstream.Concat(Blocked).Select(due => due.Job).Distinct();
+
+    public bool NeedsAttention => Root.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !Downstream.IsEmpty;
+
+    /// <summary>The workflow run at the due time of <see cref="Root"/>.</summary>
+    public WorkflowRun Workflow { get; init; } = WorkflowRun.None;
+
+    public ImmutableArray<ChainStep> Chain => Workflow.Steps;
+
+    /// <summary>Compares <see cref="Root"/> with the last successful run. Null if it did not run or did not fail.</summary>
+    public RunComparison? Comparison { get; init; }
+
+    /// <summary>Sentences about later events of the job of <see cref="Root"/>. May be empty.</summary>
+    public string Since { get; init; } = "";
+
+    internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>
+        roots.GroupBy(root => root.Job).SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed)).Take(MaxReruns);
+}
+
+/// <summary>Jobs that are connected by dependencies, for one due time.</summary>
+/// <param name="Steps">In run order. Empty if the job has no upstream or dependent jobs.</param>
+/// <param name="Omitted">The number of jobs beyond <see cref="MaxSteps"/>.</param>
+public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
+{
+    public const int MaxSteps = 30;
+
+    public static readonly WorkflowRun None = new([], 0);
+}
+
+/// <param name="Depth">Steps of one depth do not wait for each other.</param>
+/// <param name="Due">Null if the workflow has not reached this step.</param>
+public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
+{
+    /// <summary>The upstream jobs that the reader may see.</summary>
+    public ImmutableArray<JobId> Parents { get; init; } = [];
+
+    /// <summary>The number of upstream jobs that are deleted or outside the reader's label scope.</summary>
+    public int HiddenParents { get; init; }
+
+    public string State => Due is null ? "not reached" : RunReportWords.State(Due);
+
+    /// <summary>The state in the HTTP API, which keeps its released values.</summary>
+    public string ApiState => Due?.Fate switch
+    {
+        Fate.Ran => "ran",
+        Fate.NeverRan => "never ran",
+        Fate.LeftOut => "left out",
+        Fate.Unknown => "not on record",
+        _ => State,
+    };
+}

@@ -1,0 +1,71 @@
+using System.Diagnostics.CodeAnalysis;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.RunReports;
+
+/// <summary>A past time range, from <paramref name="From"/> (inclusive) to <paramref name="To"/> (exclusive).</summary>
+/// <param name="Title">The display name, such as <c>Since Friday</c>.</param>
+/// <param name="Zone">The time zone in which the range is parsed and its times are shown.</param>
+public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTimeOffset To, TimeZoneInfo Zone)
+{
+    public const string Default = "last night";
+    public const string Examples = "'last night', 'since Friday', 'yesterday', '12h' or '22:00 to 06:00'";
+
+    internal const int MaxDays = 366;
+
+    private const int MaxLength = 100;
+
+    /// <summary>The whole second before the first possible due time in the range.</summary>
+    public DateTimeOffset After => JobState.TruncateToSecond(From.AddTicks(-1));
+
+    /// <summary>The last possible due time in the range.</summary>
+    public DateTimeOffset Through => JobState.TruncateToSecond(To.AddTicks(-1));
+
+    /// <summary>The range as absolute UTC timestamps, for links.</summary>
+    public string AbsoluteRangeText => $"{Instants.Text(From)} to {Instants.Text(To)}";
+
+    public string DisplayRange => $"{FormatTime(From)} to {FormatTime(To)}, {Zone.Id}";
+
+    public string FormatTime(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, Zone).ToString("ddd d MMM HH:mm");
+
+    /// <param name="problem">A sentence without its full stop.</param>
+    public static bool TryParse(
+        string words, DateTimeOffset now, TimeZoneInfo zone, [NotNullWhen(true)] out RunReportWindow? window, [NotNullWhen(false)] out string? problem)
+    {
+        var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        text = text.Length == 0 ? Default : text.Length > MaxLength ? text[..MaxLength] + "..." : text;
+        (window, now) = (null, JobState.TruncateToSecond(now));
+        if (new TimeRangeParser(now, zone).Parse(text.ToLowerInvariant()) is not var (from, to))
+        {
+            problem = text.All(char.IsAsciiDigit)
+                ? $"{text} has no unit; use {text}m, {text}h or {text}d"
+                : $"'{text}' is not a valid time range; try {Examples}";
+            return false;
+        }
+
+        problem = from > now ? $"'{text}' is in the future"
+            : to < from ? $"'{text}' ends before it begins"
+            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays ? $"'{text}' is longer than a year; choose a shorter time range"
+            : null;
+        if (problem is not null) return false;
+        window = new RunReportWindow(TimeRangeParser.Title(text.ToLowerInvariant()), from, Instants.Earlier(to, now), zone);
+        return true;
+    }
+}
+
+/// <summary>Selects the due times of a run report. A null filter matches everything.</summary>
+public sealed record RunReportQuestion(RunReportWindow Window)
+{
+    public JobLabel? Label { get; init; }
+
+    /// <summary>Name or email address, case-insensitive.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>The label and owner filters as text. Empty if the report covers all jobs.</summary>
+    public string Scope => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
+
+    public bool Covers(JobDefinition job) => Label?.IsSetOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));
+
+    private bool IsOwner(string text) => text.Equals(Owner, StringComparison.OrdinalIgnoreCase);
+}

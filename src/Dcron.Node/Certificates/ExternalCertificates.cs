@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>Credentials from an external CA, in configured files that are reloaded when they change.</summary>
+/// <exception cref="TrustException">The files cannot be used.</exception>
+internal sealed class ExternalCertificates(string folder, ExternalCertificates.Source source, TimeProvider clock)
+    : TrustFiles(folder, source.Read(LoadClusterTrust(folder), now: null), clock)
+{
+    public const string ClusterId = "own";
+
+    private string? stamp;
+
+    public override Task<bool> RefreshAsync(CancellationToken cancel)
+    {
+        lock (Gate)
+        {
+            var found = source.Files.ReadChangeStamp() + TrustException.ReadFile(source.Authorities, text => text);
+            if (found == stamp) return Task.FromResult(false);
+            var (before, next) = (Trust.Certificate, source.Read(Trust.Current.Cluster, Clock.GetUtcNow()));
+            if (next.IdentityOf(next.Certificate) != Trust.Identity)
+                throw new TrustException(
+                    $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}");
+            stamp = found;
+            Trust.Replace(next);
+            return Task.FromResult(before.Thumbprint != next.Certificate.Thumbprint);
+        }
+    }
+
+    protected override NodeCredentials PrepareCredentials(ClusterTrust told) => Trust.Current with { Cluster = told };
+
+    private static ClusterTrust LoadClusterTrust(string folder)
+    {
+        if (!File.Exists(Path.Combine(folder, ClusterFile))) return new ClusterTrust(ClusterId, 0, "", []);
+        if (ReadCluster(folder) is { Id: ClusterId } known) return known;
+        throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
+    }
+
+    /// <param name="Host">The host name by which other nodes reach this one.</param>
+    internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)
+    {
+        public NodeCredentials Read(ClusterTrust cluster, DateTimeOffset? now)
+        {
+            var (own, intermediates) = Files.Read();
+            var authorities = CertificateFiles.ReadAll(Authorities).ToLookup(Chains.IsRoot);
+            if (!authorities[true].Any()) throw new TrustException($"{Authorities} contains only intermediate CAs: add their root certificate");
+            var read = new NodeCredentials(own, [.. authorities[true]], cluster) { Intermediates = [.. intermediates.Union(authorities[false])],
+                RolesByName = Roles };
+            var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
+            var wrong = uses is not null && (uses[Chains.ServerAuthOid.Value!] is null || uses[Chains.ClientAuthOid.Value!] is null)
+                ? "it is not valid for both server and client authentication"
+                : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
+            return wrong is null ? read : throw new TrustException($"other nodes would reject the certificate {Files.Certificate}: {wrong}");
+        }
+    }
+}

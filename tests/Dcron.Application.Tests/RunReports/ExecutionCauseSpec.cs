@@ -1,0 +1,84 @@
+using Dcron.Application.RunReports;
+using Dcron.Core.Primitives;
+using Dcron.Core.RunReports;
+using static Dcron.Core.Primitives.Outcome;
+
+namespace Dcron.Application.Tests.RunReports;
+
+/// <summary>Root cause details of one execution, and the workflow grid. The test history is more than a year old.</summary>
+public sealed class ExecutionCauseSpec
+{
+    private readonly FakeRunHistory history = FakeRunHistory.New().AddJob("top").AddJob("left", "after top").AddJob("right", "after top").AddJob("join", "after left right");
+
+    [Theory]
+    [InlineData("left", "`left` failed: no rates")]
+    [InlineData("right", "`right` timed out: too slow")]
+    [InlineData("join", "`left` failed: no rates")]
+    public async Task Every_step_of_a_failed_diamond_workflow_offers_to_rerun_both_branches(string job, string title)
+    {
+        FailBothBranches();
+
+        var group = (await ReadAsync(FakeRunHistory.Id(job, 3)))!.Group!;
+
+        Assert.Equal(title, $"{group.Title()}: {group.Cause}");
+        Assert.Equal(["top succeeded", "left failed", "right timed out", "join did not run"], group.Chain.Select(step => $"{step.Job} {step.State}"));
+        Assert.Equal(["left", "right"], group.Repairs.Select(id => id.Job.Value).Order());
+    }
+
+    [Fact]
+    public async Task A_repaired_branch_shows_its_rerun_and_offers_the_other_failed_branch()
+    {
+        FailBothBranches().AddRun("left", Succeeded, suffix: "r");
+
+        var (own, group) = (await ReadAsync(FakeRunHistory.Id("left", 3)))!;
+
+        Assert.Equal((Fate.Ran, true, "r"), (own.Fate, own.IsRerun, own.Entry.Execution!.Value.Suffix));
+        Assert.Equal([FakeRunHistory.Id("right", 3)], group!.Repairs);
+    }
+
+    [Fact]
+    public async Task A_manual_run_is_tracked_separately_from_scheduled_runs()
+    {
+        var manual = FakeRunHistory.Id("top", 5) with { Suffix = "m1" };
+        history.FinishExecution(manual, Failed, Trigger.Manual);
+        var failed = (await ReadAsync(manual))!.Group!;
+        Assert.Equal([manual], failed.Repairs);
+        Assert.Equal(["failed", "not reached", "not reached", "not reached"], failed.Chain.Select(step => step.State));
+
+        var rerun = Assert.Single(await history.Repair.RunAsync(failed.Repairs, "", default)).Execution!.Value;
+        history.FinishExecution(rerun, Succeeded, inPlaceOf: "m1");
+
+        Assert.Equal(rerun, (await ReadAsync(manual))!.Own.Entry.Execution);
+        Assert.Equal(0, (await history.ReadAsync()).Counts[Fate.Ran]);
+    }
+
+    [Fact]
+    public async Task Finds_a_cause_for_a_skipped_due_time_but_not_for_other_times()
+    {
+        history.SkipAllDueTimes("top", "no eligible node: none is up");
+
+        Assert.Equal([FakeRunHistory.Id("top", 3)], (await ReadAsync(FakeRunHistory.Id("top", 3)))!.Group!.Repairs);
+        Assert.Null(await ReadAsync(FakeRunHistory.Id("top", 4)));
+    }
+
+    [Fact]
+    public async Task A_grid_pages_through_runs_and_skips_and_omits_manual_runs()
+    {
+        history.AddJob("often", "*/15 * * * *").SkipAllDueTimes("often", "no eligible node: none is up")
+            .FinishExecution(FakeRunHistory.Id("top", 7) with { Suffix = "m" }, Failed, Trigger.Manual);
+        var jobs = FailBothBranches().ReadModel.Jobs.Where(job => job.Definition.Name.Value is "join" or "often" or "top").ToList();
+        var reader = new WorkflowReader(history.Client, history.Clock);
+
+        var grid = await reader.ReadGridAsync(jobs, FakeRunHistory.AllJobsQuery.Window.Through, default);
+
+        Assert.Equal((FakeRunHistory.Midnight.AddHours(7.75), FakeRunHistory.Midnight.AddHours(2), true), (grid.Columns[0], grid.Columns[^1], grid.HasOlder));
+        Assert.Equal(
+            ["join 1 NeverRan", "often 24 NeverRan", "top 1 Ran"],
+            grid.Rows.SelectMany(row => row.Cells.OfType<DueFate>().CountBy(cell => cell.Fate).Select(count => $"{row.Job} {count.Value} {count.Key}")));
+    }
+
+    private FakeRunHistory FailBothBranches() =>
+        history.AddRun("top", Succeeded).AddRun("left", Failed, "no rates").AddRun("right", TimedOut, reason: "too slow").AddUpstreamFailureSkip("join", by: "left");
+
+    private Task<ExecutionCause?> ReadAsync(ExecutionId id) => new RunReportReader(history.Client, null, TimeProvider.System).ReadCauseAsync(id, history.ReadModel, default);
+}

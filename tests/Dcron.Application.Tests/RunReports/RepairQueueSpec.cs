@@ -1,0 +1,113 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.RunReports;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using static Dcron.Core.Primitives.Outcome;
+
+namespace Dcron.Application.Tests.RunReports;
+
+/// <summary>The fixture is a two-job workflow that failed at 01:00, 02:00 and 03:00.</summary>
+public sealed class RepairQueueSpec
+{
+    private readonly FakeRunHistory history = FakeRunHistory.New().AddJob("head", "0 1,2,3 * * *", overlap: "skip").AddJob("tail", "after head");
+
+    public RepairQueueSpec()
+    {
+        for (var hour = 1; hour <= 3; hour++) history.AddRun("head", Failed, hour: hour).AddUpstreamFailureSkip("tail", by: "head", hour);
+    }
+
+    private string StartedRuns => string.Join(' ', history.SentCommands.Cast<JobCommand.Run>().Select(run => $"{run.Job}{run.InPlaceOf!.Value.Due.Hour}"));
+
+    [Fact]
+    public async Task Each_rerun_starts_after_the_previous_workflow_run_has_finished()
+    {
+        var results = await RepairAsync("head", 3, 1, 2);
+        Assert.Equal([(1, false), (2, true), (3, true)], results.Select(one => (one.Execution!.Value.Due.Hour, one.IsQueued)));
+        await AssertStartedAsync("head1");
+
+        history.FinishExecution(results[0].Execution!.Value, Succeeded);
+        await AssertStartedAsync("head1");
+
+        history.FinishExecution(FakeRunHistory.Id("tail", 1), Succeeded);
+        await AssertStartedAsync("head1 head2");
+
+        history.FinishExecution(results[1].Execution!.Value, Failed);
+        await AssertStartedAsync("head1 head2 head3");
+    }
+
+    [Fact]
+    public async Task Other_workflows_do_not_wait_and_a_second_request_is_not_queued_twice()
+    {
+        history.AddJob("other").AddRun("other", Failed);
+        await RepairAsync("head", 1, 2);
+
+        Assert.Equal(["it is already queued", null], (await RepairAsync("head", 2, 3)).Select(one => one.Refusal));
+        await RepairAsync("other", 3);
+        await AssertStartedAsync("head1 other3");
+    }
+
+    [Fact]
+    public async Task Drops_a_queued_due_time_that_was_rerun_in_the_meantime()
+    {
+        var results = await RepairAsync("head", 1, 2, 3);
+        history.FinishExecution(results[0].Execution!.Value, Failed).FinishExecution(FakeRunHistory.Id("head", 2) with { Suffix = "m1" }, Failed);
+
+        await history.Queue.AdvanceAsync(default);
+        await AssertStartedAsync("head1 head3");
+    }
+
+    [Fact]
+    public async Task The_queue_survives_a_failover()
+    {
+        history.FinishExecution((await RepairAsync("head", 1, 2))[0].Execution!.Value, Failed).IsUnavailable = true;
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => history.Queue.AdvanceAsync(default));
+
+        history.IsUnavailable = false;
+        await AssertStartedAsync("head1 head2");
+    }
+
+    [Theory]
+    [InlineData(true, "the job was paused or deleted")]
+    [InlineData(false, "this node is stopping")]
+    public async Task A_pause_or_shutdown_cancels_and_logs_every_queued_rerun(bool pause, string reason)
+    {
+        await RepairAsync("head", 1, 2, 3);
+
+        if (pause) await history.PauseJob("head").Queue.AdvanceAsync(default);
+        else history.Queue.Dispose();
+
+        Assert.False(history.Queue.Contains(FakeRunHistory.Id("head", 2)));
+        Assert.Equal([.. new[] { 2, 3 }.Select(hour => $"Cancelled the queued rerun of {FakeRunHistory.Id("head", hour)}: {reason}")], history.LogMessages[1..]);
+    }
+
+    [Fact]
+    public async Task One_owner_can_fill_at_most_half_of_the_queue()
+    {
+        var first = FakeRunHistory.Id("head", 1);
+        var places = Enumerable.Range(0, RerunQueue.MaxQueued + 2).Select(i => first with { Due = first.Due.AddSeconds(i) });
+        var reruns = places.Select(place => new QueuedRerun(place, place, _ => Task.FromResult<string?>(null)) { Owner = "a" }).ToList();
+
+        var ofOne = await history.Queue.SubmitAsync(reruns[..^1], default);
+        var ofAnother = await history.Queue.SubmitAsync([reruns[^1] with { Owner = "b" }], default);
+
+        Assert.Equal((RerunQueue.MaxQueued / 2, true), (ofOne.Count(one => one.IsQueued), Assert.Single(ofAnother).IsQueued));
+    }
+
+    [Fact]
+    public async Task A_stopping_node_queues_nothing()
+    {
+        history.Queue.Dispose();
+
+        var results = await RepairAsync("head", 1, 2);
+
+        Assert.Equal([null, "this node is stopping; try again on another node"], results.Select(one => one.Refusal));
+    }
+
+    private Task<List<Rerun>> RepairAsync(string job, params int[] hours) => history.Repair.RunAsync(hours.Select(hour => FakeRunHistory.Id(job, hour)), "", default);
+
+    private async Task AssertStartedAsync(string started)
+    {
+        await history.Queue.AdvanceAsync(default);
+        Assert.Equal(started, StartedRuns);
+    }
+}

@@ -1,0 +1,50 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.RunReports;
+using static Dcron.Core.Tests.RunReports.Workflows;
+
+namespace Dcron.Core.Tests.RunReports;
+
+public sealed class RerunOrderSpec
+{
+    private static readonly DateTimeOffset Now = Due.AddDays(5);
+
+    /// <param name="states">States of the diamond workflow's jobs for the previous day, as <c>job=state@secondsAgo</c>.</param>
+    [Theory]
+    [InlineData("", true)]
+    [InlineData("left=open", false)]
+    [InlineData("join=open left=Succeeded@5", false)]
+    [InlineData("left=Succeeded@1", false)]
+    [InlineData("left=Succeeded@1 join=Skipped@9000", false)]
+    [InlineData("left=Succeeded@2 join=Succeeded@1", true)]
+    [InlineData("left=Succeeded@2 join=Failed@1", true)]
+    [InlineData("left=Succeeded@2 join=Skipped@1", true)]
+    [InlineData("left=Failed@1", true)]
+    [InlineData("left=Succeeded@1 right=Failed@9000", true)]
+    [InlineData("left=Succeeded@1 join=paused", true)]
+    [InlineData("left=Succeeded@31", true)]
+    [InlineData("left=Succeeded@31 join=no-node", false)]
+    [InlineData("top=later", true)]
+    public void The_next_due_time_waits_for_the_whole_workflow(string states, bool isReady)
+    {
+        var given = states.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(one => one.Split('=')).ToDictionary(one => one[0], one => one[1]);
+        var jobs = ParseViews(Diamond).ConvertAll(job => given.TryGetValue(job.Definition.Name.Value, out var state) ? WithState(job, state) : job);
+
+        Assert.Equal(isReady, RerunOrder.IsReady(jobs, Due.AddDays(1), Now));
+    }
+
+    private static JobView WithState(JobView job, string state)
+    {
+        var id = ExecutionId.Scheduled(job.Definition.Name, Due);
+        return state.Split('@') switch
+        {
+            ["open"] => job with { Open = [new ExecutionView(id, Trigger.Backfill, 1, [])] },
+            ["later"] => job with { Open = [new ExecutionView(id with { Due = Now }, Trigger.Schedule, 1, [])] },
+            ["paused"] => job with { Pause = new Pause(Now, "") },
+            ["no-node"] => job with { Waiting = [new WaitingJoin(Due, "", [], [])] },
+            var end => job with { Last = [new LastOutcome(id, Enum.Parse<Outcome>(end[0]), "", Now.AddSeconds(-int.Parse(end[1])))] },
+        };
+    }
+}
