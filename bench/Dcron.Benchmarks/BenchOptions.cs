@@ -53,8 +53,11 @@ internal sealed record BenchOptions(IReadOnlyList<Scenario> Scenarios, IReadOnly
 
     private static BenchOptions ParseArguments(Queue<string> words)
     {
-        var (named, settings, sizes) = (new List<Catalogue.Entry>(), new List<string>(), new List<string>());
-        var (size, runs) = (new ScaleOptions(), 1);
+        var named = new List<Catalogue.Entry>();
+var settings = new List<string>();
+var sizes = new List<string>();
+        var size = new ScaleOptions();
+var runs = 1;
         while (words.TryDequeue(out var word))
         {
             switch (word)

@@ -16,7 +16,8 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
         await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *"))));
         await timing.SettleAsync();
 
-        var (ofNode, ofExecutor) = (new CpuMeter(node.RunningProcessId), new CpuMeter(executor.RunningProcessId));
+        var ofNode = new CpuMeter(node.RunningProcessId);
+var ofExecutor = new CpuMeter(executor.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         Add("node", node.RunningProcessId, ofNode, 120);
         Add("executor", executor.RunningProcessId, ofExecutor, 70);

@@ -20,7 +20,8 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     /// <param name="settings">Node settings in the format of <c>--set</c>.</param>
     public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
     {
-        (Settings, this.log) = (settings, log ?? []);
+        Settings = settings;
+this.log = log ?? [];
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsClusterCertificate(shown);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };

@@ -93,7 +93,8 @@ internal sealed class Pages(int jobs, int running, int browsers, Timing timing) 
 
     private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest apiNode)
     {
-        var (scheduler, api) = (new CpuMeter(node.RunningProcessId), new CpuMeter(apiNode.RunningProcessId));
+        var scheduler = new CpuMeter(node.RunningProcessId);
+var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         return (scheduler.Cores * 100, api.Cores * 100);
     }

@@ -19,7 +19,9 @@ internal sealed class Tls(int jobs, Timing timing) : Scenario
         await using var executor = scheduler.CreateSibling();
         await StartAsync(scheduler, executor, withTls);
         await Jobs.PutAsync(scheduler, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
-        var (window, fires, how) = (timing.NextWindow(), jobs * (long)timing.Seconds, withTls ? "TLS" : "plain");
+        var window = timing.NextWindow();
+var fires = jobs * (long)timing.Seconds;
+var how = withTls ? "TLS" : "plain";
 
         await window.WaitForStartAsync();
         CpuMeter[] meters = [new(scheduler.RunningProcessId), new(executor.RunningProcessId)];

@@ -32,7 +32,8 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
 
     private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest apiNode, Report report, string when)
     {
-        var (scheduler, api) = (new CpuMeter(node.RunningProcessId), new CpuMeter(apiNode.RunningProcessId));
+        var scheduler = new CpuMeter(node.RunningProcessId);
+var api = new CpuMeter(apiNode.RunningProcessId);
         await timing.WaitForMeasurementAsync();
         report.Add($"{when}: CPU of the node that schedules, of one core", scheduler.Cores * 100, "%");
         report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");

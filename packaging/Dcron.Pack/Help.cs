@@ -7,7 +7,8 @@ internal static class Help
     /// <summary>Generates the man pages and shell completions by running the programs. Entry names start with <c>share/</c>.</summary>
     public static async Task<Entry[]> GenerateAsync(Plan plan)
     {
-        var (cli, node) = (Path.Combine(plan.GetBuildDirectory("Dcron.Cli"), "dcron.dll"), Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll"));
+        var cli = Path.Combine(plan.GetBuildDirectory("Dcron.Cli"), "dcron.dll");
+var node = Path.Combine(plan.GetBuildDirectory("Dcron.Node"), "dcrond.dll");
         return
         [
             (await CaptureOutputAsync("man/man1/dcron.1", cli, "[man]")).Gzipped(CompressionLevel.SmallestSize),

@@ -44,7 +44,8 @@ internal static class Image
             layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
         }));
         // The name is fully qualified, because containerd does not expand short names, and so that it cannot resolve to a third party's image.
-        var (named, name) = (Descriptor(manifest, "manifest.v1+json"), $"localhost/dcron:{Plan.Version}");
+        var named = Descriptor(manifest, "manifest.v1+json");
+var name = $"localhost/dcron:{Plan.Version}";
         named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
         return
         [

@@ -27,7 +27,8 @@ internal static class Layouts
     // If both projects have a library, keep the node's copy, which is the same version or later.
     private static void Merge(Plan plan, string platform)
     {
-        var (layout, cli) = (plan.GetLayoutDirectory(platform), plan.GetPublishDirectory("Dcron.Cli", platform));
+        var layout = plan.GetLayoutDirectory(platform);
+var cli = plan.GetPublishDirectory("Dcron.Cli", platform);
         Directories.Delete(layout);
         Directory.CreateDirectory(Path.GetDirectoryName(layout)!);
         Directory.Move(plan.GetPublishDirectory("Dcron.Node", platform), layout);

@@ -19,7 +19,8 @@ internal static class Notices
             from library in ReadJsonMember(file, "libraries")
             where (string?)library.Value!["type"] is "package" or "runtimepack"
             select library.Key.Replace("runtimepack.", "", StringComparison.Ordinal);
-        var (list, texts) = (new StringBuilder("Dcron comes with these libraries.\n\n"), new List<(string Package, string Text)>());
+        var list = new StringBuilder("Dcron comes with these libraries.\n\n");
+var texts = new List<(string Package, string Text)>();
         foreach (var package in packages.Distinct().Order(StringComparer.Ordinal))
         {
             var files = caches.Select(cache => new DirectoryInfo(Path.Combine(cache, package.ToLowerInvariant()))).First(folder => folder.Exists).GetFiles();

@@ -38,7 +38,9 @@ public static class LinkHosting
             .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
             .WithActors((system, registry) =>
             {
-                var (self, peers, shutdown) = (NewProcess(settings, node.Tags), new LinkedPeers(), CoordinatedShutdown.Get(system));
+                var self = NewProcess(settings, node.Tags);
+var peers = new LinkedPeers();
+var shutdown = CoordinatedShutdown.Get(system);
                 var port = new LivenessPort(node.Port, self.Process, clock);
                 system.RegisterOnTermination(port.Dispose);
                 var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock, node.Crontabs);

@@ -55,7 +55,8 @@ public static class SchedulerHosting
         this AkkaConfigurationBuilder builder, DcronSettings settings, FormatGate formats, ExecutionTraces? traces, TimeProvider clock) =>
         builder.WithActors((system, registry) =>
         {
-            var (options, features) = (new PartitionOptions(formats, traces), FeaturesOf(system).ToArray());
+            var options = new PartitionOptions(formats, traces);
+var features = FeaturesOf(system).ToArray();
             // The singleton manager does not replace a stopped singleton, so without a supervisor a failed journal write would end all scheduling.
             var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
             var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);

@@ -16,7 +16,8 @@ public sealed class GrpcConnector : IConnector
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
-        var (url, body) = (work.Servers()[0], work.Text("body") ?? "");
+        var url = work.Servers()[0];
+var body = work.Text("body") ?? "";
         if (ConnectorRules.WrongJson(body) is { } wrong) throw new ConnectorException($"not sent: work.body {wrong}");
         var requests = ConnectorRules.Requests(body);
 
@@ -30,7 +31,8 @@ public sealed class GrpcConnector : IConnector
         var answers = new ProtobufToJson(types);
         var status = await calls.CallAsync(
             method.Service.FullName, method.Name, Encode(requests, method, types), answer => writeLine(answers.Format(method.OutputType, answer)));
-        var (code, expected) = ((int)status.StatusCode, int.Parse(work.Text("expectedStatus")!));
+        var code = (int)status.StatusCode;
+var expected = int.Parse(work.Text("expectedStatus")!);
         var detail = string.IsNullOrEmpty(status.Detail) ? "" : $": {status.Detail}";
         return code == expected ? code : throw new ConnectorException($"status {code} ({status.StatusCode}), expected {expected}{detail}", code);
     }

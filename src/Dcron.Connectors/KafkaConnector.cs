@@ -42,7 +42,8 @@ public sealed class KafkaConnector : IConnector
 
     private static ProducerConfig CreateConfig(ConnectorWork work)
     {
-        var (servers, user) = (work.Servers(), work.Text("user"));
+        var servers = work.Servers();
+var user = work.Text("user");
         var config = new ProducerConfig
         {
             BootstrapServers = string.Join(',', servers.Select(server => $"{server.Host}:{server.Port}")),
@@ -59,7 +60,8 @@ public sealed class KafkaConnector : IConnector
         if (Connections.LoadAuthorities(work) is { } authorities) config.SslCaPem = authorities.ExportCertificatePems();
         if (work.Flag("tls.skipVerify")) config.EnableSslCertificateVerification = false;
         if (user is null) return config;
-        (config.SaslUsername, config.SaslPassword) = (user, work.Text("password"));
+        config.SaslUsername = user;
+config.SaslPassword = work.Text("password");
         config.Set("sasl.mechanism", work.Text("mechanism")!.ToUpperInvariant());
         return config;
     }

@@ -11,7 +11,9 @@ public sealed class NatsConnector : IConnector
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
-        var (subject, body, errors) = (work.Text("subject")!, work.Body(), new ErrorCapturingLogger());
+        var subject = work.Text("subject")!;
+var body = work.Body();
+var errors = new ErrorCapturingLogger();
         var connection = new NatsConnection(NatsOptions.Create(work) with { LoggerFactory = errors });
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         // Prevent reconnects: the library could use a server that the job does not list, and a PONG on a new connection proves nothing.

@@ -31,7 +31,8 @@ internal static class NatsOptions
             {
                 ConfigureClientWebSocketOptions = (_, options, _) =>
                 {
-                    (options.RemoteCertificateValidationCallback, options.Proxy) = (trust, null);
+                    options.RemoteCertificateValidationCallback = trust;
+options.Proxy = null;
                     return default;
                 },
             },

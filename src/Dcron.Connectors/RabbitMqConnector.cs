@@ -13,9 +13,12 @@ public sealed class RabbitMqConnector : IConnector
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
-        var (exchange, key, body) = (work.Text("exchange") ?? "", work.Text("routingKey")!, work.Body());
+        var exchange = work.Text("exchange") ?? "";
+var key = work.Text("routingKey")!;
+var body = work.Body();
         var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
-        var (factory, sockets) = (CreateFactory(work), new List<ITcpClient>());
+        var factory = CreateFactory(work);
+var sockets = new List<ITcpClient>();
         // Track the sockets to close them here, because the library does not disconnect from an unresponsive broker.
         factory.SocketFactory = family =>
         {

@@ -14,7 +14,9 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
     public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
     {
         var syntax = new NodeSyntax(environment, clock);
-        var (root, options, optional) = (syntax.Root, syntax.Options, syntax.OptionalConfig);
+        var root = syntax.Root;
+var options = syntax.Options;
+var optional = syntax.OptionalConfig;
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;

@@ -110,7 +110,8 @@ internal sealed class NodeLifecycle(Reloader reloader, ILogger log, LogRing ring
     {
         for (var failures = 1; ; failures++)
         {
-            var (began, reloaded) = (TimeProvider.System.GetTimestamp(), reloader.NextReload);
+            var began = TimeProvider.System.GetTimestamp();
+var reloaded = reloader.NextReload;
             var failure = new StartException(NodeExitCode.Downed, "It was removed from its cluster, or could not reach it. Its log has the cause.");
             try
             {

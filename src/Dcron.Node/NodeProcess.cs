@@ -23,7 +23,8 @@ internal static class NodeProcess
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, MinWorkerThreads), forInput);
-        var (ring, levels) = (new LogRing(), new LogLevels(config));
+        var ring = new LogRing();
+var levels = new LogLevels(config);
         await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;
         await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.LogSink, levels);
         export?.Start(log);

@@ -16,7 +16,9 @@ internal sealed class StopSignals : IDisposable
     /// <param name="service">Cancelled when Windows stops the service, for which there is no signal.</param>
     public StopSignals(ILogger log, Func<bool> mayRestart, CancellationToken service)
     {
-        (this.log, this.mayRestart, stopSource) = (log, mayRestart, CancellationTokenSource.CreateLinkedTokenSource(service));
+        this.log = log;
+this.mayRestart = mayRestart;
+stopSource = CancellationTokenSource.CreateLinkedTokenSource(service);
         registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, OnStopSignal), PosixSignalRegistration.Create(PosixSignal.SIGINT, OnInterrupt)];
         if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, OnRestartSignal)];
     }

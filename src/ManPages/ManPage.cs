@@ -14,7 +14,8 @@ internal sealed class ManPage(string program, int section, string summary, Func<
 
     public override int Invoke(ParseResult parseResult)
     {
-        var (root, page) = (parseResult.RootCommandResult.Command, parseResult.InvocationConfiguration.Output);
+        var root = parseResult.RootCommandResult.Command;
+var page = parseResult.InvocationConfiguration.Output;
         page.WriteLine($"""
             .TH {program.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(fieldCount: 3)}"
             .nh

@@ -106,7 +106,8 @@ public sealed class ChannelsApiSpec : ApiSpec
         await PutAsync("a", """{"type": "email", "to": ["owner"]}""");
         await PutAsync("b", """{"type": "email", "to": ["owner"], "smtp": {"host": "b.example.org", "from": "b@example.org"}}""");
 
-        var (shared, own) = (Effective.MailServers["a"], Effective.MailServers["b"]);
+        var shared = Effective.MailServers["a"];
+var own = Effective.MailServers["b"];
         Assert.Equal(("file.example.org", "hush-f"), (shared.Host, shared.Password));
         Assert.Equal(("b.example.org", "", "", "cron.example.org"), (own.Host, own.User, own.Password, own.HeloName));
         Channels.Reload("");

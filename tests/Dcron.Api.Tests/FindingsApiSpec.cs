@@ -56,10 +56,12 @@ public sealed class FindingsApiSpec : ApiSpec
     [Theory, MemberData(nameof(CaseNames))]
     public async Task Doctor_shows_the_finding_and_status_agrees(string name)
     {
-        (Client.Nodes, Client.Stalls) = ([CreateNode("a"), CreateNode("b")], []);
+        Client.Nodes = [CreateNode("a"), CreateNode("b")];
+Client.Stalls = [];
         Cases[name].Arrange(Client);
 
-        var (doctor, status) = (await RunCliAsync("doctor"), await RunCliAsync("status"));
+        var doctor = await RunCliAsync("doctor");
+var status = await RunCliAsync("status");
 
         Assert.Matches(Cases[name].Row, doctor.Out);
         Assert.Equal((Cases[name].ExitCode, Cases[name].ExitCode), (doctor.ExitCode, status.ExitCode));

@@ -130,7 +130,8 @@ public sealed class PreconditionsApiSpec : ApiSpec
     {
         await Host.PutJobAsync("backup", Backup);
 
-        var (get, head) = (await Host.GetAsync(path), await Host.SendAsync(HttpMethod.Head, path));
+        var get = await Host.GetAsync(path);
+var head = await Host.SendAsync(HttpMethod.Head, path);
 
         Assert.Equal((get.Status, get.ContentType, get.Headers.ETag, ""), (head.Status, head.ContentType, head.Headers.ETag, head.Text));
         if (path == "/api/jobs/backup") Assert.Equal(get.ContentHeaders.ContentLength, head.ContentHeaders.ContentLength);

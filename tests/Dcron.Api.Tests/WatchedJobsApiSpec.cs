@@ -125,11 +125,13 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     {
         const string Cause = "/etc/cron.d/php: insecure mode";
         var job = StoreWatchedJob();
-        (Client.Nodes, Client.Stalls) = ([Client.Nodes[0]], []);
+        Client.Nodes = [Client.Nodes[0]];
+Client.Stalls = [];
         foreach (var problem in new[] { new JobProblem(MissReason.LineInactive, Cause), null })
         {
             Client.SetJob(job with { Problem = problem });
-            var (doctor, status) = (await RunCliAsync("doctor"), await RunCliAsync("status"));
+            var doctor = await RunCliAsync("doctor");
+var status = await RunCliAsync("status");
             string[] views = [doctor.Out, status.Out, (await RunCliAsync("job list --blocked")).Out, (await RunCliAsync("job why php")).Out];
 
             Assert.All(views, view => Assert.Equal(problem is not null, view.Contains(Cause, StringComparison.Ordinal)));
@@ -171,7 +173,8 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         Client.Nodes = [.. Client.Nodes.Select(node => node with { Problems = node.Problems.Add("crontabs", $"/etc/cron.d/{node.Name}:7: bad minute") })];
         using var access = new CallerContext(new AccessSettings(Required: true), Client.Tokens.Copy, Client.Tokens.Clock);
         access.SetCaller(new Caller(CallerKind.Person, "ada", Role.Editor, [new JobLabel("team", "web")]), "127.0.0.1", "ui");
-        var (limited, cancel) = (new GuardedClient(Client, Client.Projection, Client.Projection, access), TestContext.Current.CancellationToken);
+        var limited = new GuardedClient(Client, Client.Projection, Client.Projection, access);
+var cancel = TestContext.Current.CancellationToken;
 
         Assert.Matches("(?s)crontabs +warning +on a: /etc/cron.d/a:7: bad minute.*on b: /etc/cron.d/b:7", (await RunCliAsync("doctor")).Out);
         Assert.Contains("/etc/cron.d/a:7", (await RunCliAsync("node show a")).Out);

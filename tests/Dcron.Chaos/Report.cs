@@ -23,7 +23,8 @@ internal static class Report
         var (steady, inFaults) = Lateness.Measure(evidence);
         writeLine($"lateness   steady: {steady}");
         writeLine($"           in and 15 s after faults: {inFaults}");
-        var (launches, losses) = (Lateness.GetLaunches(evidence), Losses.Classify(evidence).ToList());
+        var launches = Lateness.GetLaunches(evidence);
+var losses = Losses.Classify(evidence).ToList();
         writeLine($"           on nodes that nothing had struck: {Lateness.FromLaunches(launches.Where(l => l.Impact != FaultImpact.OnStruck))}");
         writeLine($"             their own work: {Lateness.FromLaunches(launches.Where(l => l.Impact == FaultImpact.OnLiving))}");
         writeLine($"             taken over from struck nodes: {Lateness.FromLaunches(launches.Where(l => l.Impact == FaultImpact.Moved))}");

@@ -36,7 +36,8 @@ internal sealed class Run(Options options, Action<string> log) : IAsyncDisposabl
     {
         if (Directory.Exists(OutputDirectory)) Directory.Delete(OutputDirectory, recursive: true);
         var logs = Directory.CreateDirectory(Path.Combine(OutputDirectory, "logs")).FullName;
-        (FaultLog, ClientLog) = (new EventLog(Path.Combine(OutputDirectory, "nemesis.log")), new EventLog(Path.Combine(OutputDirectory, "client.log")));
+        FaultLog = new EventLog(Path.Combine(OutputDirectory, "nemesis.log"));
+ClientLog = new EventLog(Path.Combine(OutputDirectory, "client.log"));
 
         var layout = options.Storm ? Layout.Mixed : Layout.WithDedicatedExecutors(executors: 5) with { SchedulersExecute = options.SchedulersExecute };
         layout = layout with { Tls = !options.WithoutTls, Orphans = options.Orphans, Crontabs = WatchedCrontabs };

@@ -58,7 +58,8 @@ public sealed class ContextEndpointsSpec : IDisposable
     public async Task Ignores_the_endpoint_list_after_an_older_release_changes_the_address()
     {
         await using var server = await FakeServer.StartAsync(_ => (200, EmptyPage));
-        var (file, moved) = (Path.Combine(folder, "dcron", "contexts.json"), $"http://127.0.0.1:{FreePorts.Next()}");
+        var file = Path.Combine(folder, "dcron", "contexts.json");
+var moved = $"http://127.0.0.1:{FreePorts.Next()}";
         await AddContextAsync("s3cret", unreachableUrl, server.Url);
         var text = await File.ReadAllTextAsync(file);
         await File.WriteAllTextAsync(file, text.Replace($"\"endpoint\": \"{unreachableUrl}\"", $"\"endpoint\": \"{moved}\"", StringComparison.Ordinal));
@@ -86,7 +87,9 @@ public sealed class ContextEndpointsSpec : IDisposable
     public async Task Sends_the_current_token_only_to_nodes_of_the_same_cluster(bool sameCluster)
     {
         var now = TimeProvider.System.GetUtcNow();
-        var (ours, foreign, received) = (CertificateAuthority.Create("Ours", now), CertificateAuthority.Create("Foreign", now), new ConcurrentQueue<string>());
+        var ours = CertificateAuthority.Create("Ours", now);
+var foreign = CertificateAuthority.Create("Foreign", now);
+var received = new ConcurrentQueue<string>();
         using var certificate = Pem.ReadCertificateWithKey((sameCluster ? ours : foreign)
             .IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, CertificateAuthority.Lifetime));
         var builder = WebApplication.CreateEmptyBuilder(new());
@@ -98,7 +101,8 @@ public sealed class ContextEndpointsSpec : IDisposable
             return http.Response.WriteAsync(EmptyPage, http.RequestAborted);
         });
         await server.StartAsync();
-        var (token, authorities) = (Token.New("api", ours.Fingerprint).Text, Path.Combine(folder, "ca.pem"));
+        var token = Token.New("api", ours.Fingerprint).Text;
+var authorities = Path.Combine(folder, "ca.pem");
         await AddContextAsync(token, unreachableUrl);
         // The other server's certificate is trusted too, but that server must not receive this token.
         await File.WriteAllTextAsync(authorities, Pem.Export([foreign.Certificate]));

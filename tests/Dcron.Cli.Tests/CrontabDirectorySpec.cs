@@ -55,7 +55,8 @@ public sealed class CrontabDirectorySpec : IDisposable
     [Fact]
     public async Task Multiple_files_get_a_file_column_and_separate_format_detection()
     {
-        var (system, user) = (WriteFile("a.cron", "@daily root backup\n"), WriteFile("b.cron", "@daily /bin/date\n"));
+        var system = WriteFile("a.cron", "@daily root backup\n");
+var user = WriteFile("b.cron", "@daily /bin/date\n");
 
         var run = await ImportAsync(system, user, "--dry-run");
 
@@ -85,7 +86,8 @@ public sealed class CrontabDirectorySpec : IDisposable
     [InlineData("# dcron: name=x\n@daily root date\n", "# dcron: name=x\n@hourly root uptime\n", 2)]
     public async Task Rejects_the_same_job_name_in_two_files(string first, string second, int line)
     {
-        var (a, b) = (WriteFile("a", first), WriteFile("b", second));
+        var a = WriteFile("a", first);
+var b = WriteFile("b", second);
 
         var run = await ImportAsync(folder);
 

@@ -65,7 +65,8 @@ public sealed class EveryCommandSpec
     [InlineData("channel test a", "alert channel test a")]
     public void A_legacy_alias_accepts_the_same_options_as_the_current_command(string released, string current)
     {
-        var (before, now) = (Root.Parse(released), Root.Parse(current));
+        var before = Root.Parse(released);
+var now = Root.Parse(current);
 
         Assert.Empty(before.Errors.Concat(now.Errors));
         Assert.Equal(NamesOf(before), NamesOf(now));

@@ -106,7 +106,8 @@ public sealed class JobCreateSpec : ApiSpec
     {
         await RunAsync("job create a --schedule @daily -- true");
 
-        var (live, unknown) = (await RunAsync("job restore a"), await RunAsync("job restore b"));
+        var live = await RunAsync("job restore a");
+var unknown = await RunAsync("job restore b");
 
         Assert.Equal((0, "a is not deleted; nothing to restore\n"), (live.ExitCode, live.Out));
         Assert.Equal(1, unknown.ExitCode);

@@ -22,7 +22,8 @@ public sealed class StatusSpec
             _ => (200, "{}"),
         });
 
-        var (run, json) = (await server.RunAsync("status"), await server.RunAsync("status", "-o", "json"));
+        var run = await server.RunAsync("status");
+var json = await server.RunAsync("status", "-o", "json");
 
         Assert.Matches($"^status +{status}\n(?s:.*)2 running, 0 queued, 1 waiting for a concurrency limit\n", run.Out);
         Assert.Equal(severity != "advice", run.Out.Contains("work: it is odd. Look.", StringComparison.Ordinal));

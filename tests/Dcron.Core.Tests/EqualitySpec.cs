@@ -88,7 +88,8 @@ public sealed class EqualitySpec
         Assert.NotEmpty(members);
         Assert.All(members, member =>
         {
-            var (one, another) = (CopyWithChangedMember(sample, member), CopyWithChangedMember(sample, member));
+            var one = CopyWithChangedMember(sample, member);
+var another = CopyWithChangedMember(sample, member);
             Assert.False(sample.Equals(one), $"{record} forgets {member.Name}.");
             Assert.True(one.Equals(another), $"{record} compares {member.Name} by reference.");
             Assert.Equal(one.GetHashCode(), another.GetHashCode());

@@ -12,7 +12,8 @@ internal sealed record CliRun(int ExitCode, string Out, string Error)
     /// <param name="change">Customizes the terminal, for example to simulate an interactive user.</param>
     public static async Task<CliRun> RunAsync(string[] args, string input = "", string? endpointVariable = null, Func<Terminal, Terminal>? change = null)
     {
-        var (output, error) = (CreateWriter(), CreateWriter());
+        var output = CreateWriter();
+var error = CreateWriter();
         using var terminal = new Terminal(
             () => new MemoryStream(Encoding.UTF8.GetBytes(input)),
             output,

@@ -73,7 +73,8 @@ internal sealed class Collector : IAsyncDisposable
 
         if (Refusals.TryDequeue(out var status))
         {
-            (http.Response.StatusCode, http.Response.Headers.RetryAfter) = (status, "0");
+            http.Response.StatusCode = status;
+http.Response.Headers.RetryAfter = "0";
             return;
         }
 

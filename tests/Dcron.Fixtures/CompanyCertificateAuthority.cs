@@ -27,7 +27,8 @@ public sealed class CompanyCertificateAuthority
     {
         using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
         var request = new CertificateRequest(subject, key, HashAlgorithmName.SHA256) { CertificateExtensions = { use } };
-        var (start, end) = (Now.AddDays(-9), Now.AddDays(days));
+        var start = Now.AddDays(-9);
+var end = Now.AddDays(days);
         return issuer is null ? request.CreateSelfSigned(start, end) : request.Create(issuer, start, end, [1, serial]).CopyWithPrivateKey(key);
     }
 }

@@ -77,7 +77,8 @@ internal sealed class InProcessNode : INodeRun
 
     private async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load)
     {
-        var (ring, levels) = (new LogRing(), new LogLevels(config));
+        var ring = new LogRing();
+var levels = new LogLevels(config);
         await using var log = NodeLog.CreateBaseConfiguration(config, ring, levels).WriteTo.Sink(new Sink(lines)).CreateLogger();
         reloader = new Reloader(config, load, levels, log);
         lifecycle = new NodeLifecycle(reloader, log, ring, isRestart: () => false, started: null, stop.Token);

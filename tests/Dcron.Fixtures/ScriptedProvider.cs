@@ -82,7 +82,8 @@ internal sealed class ScriptedProvider : IAsyncDisposable
                 userinfo_endpoint = $"{Issuer}/user", jwks_uri = $"{Issuer}/keys",
             }),
         };
-        (http.Response.StatusCode, http.Response.ContentType) = (answer is null ? 401 : 200, "application/json");
+        http.Response.StatusCode = answer is null ? 401 : 200;
+http.Response.ContentType = "application/json";
         await http.Response.WriteAsync(answer ?? "", http.RequestAborted);
     }
 
@@ -97,7 +98,8 @@ internal sealed class ScriptedProvider : IAsyncDisposable
         Interlocked.Increment(ref keyRequests);
         if (!await KeysAvailable.WaitAsync(cancel)) return null;
         var point = key.ExportParameters(includePrivateParameters: false).Q;
-        var (x, y) = (Base64UrlEncoder.Encode(point.X), Base64UrlEncoder.Encode(point.Y));
+        var x = Base64UrlEncoder.Encode(point.X);
+var y = Base64UrlEncoder.Encode(point.Y);
         return JsonSerializer.Serialize(new { keys = new[] { new { kty = "EC", use = "sig", crv = "P-256", kid = $"k{keyNumber}", x, y } } });
     }
 }

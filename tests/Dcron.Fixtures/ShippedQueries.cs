@@ -11,7 +11,8 @@ internal static class ShippedQueries
 
     public static List<(string Query, string Texts)> All()
     {
-        var (board, rules) = (JsonElement.Parse(Page.Load("packaging/grafana/dcron.json").Text), new YamlStream());
+        var board = JsonElement.Parse(Page.Load("packaging/grafana/dcron.json").Text);
+var rules = new YamlStream();
         rules.Load(new StringReader(Page.Load("packaging/prometheus/dcron.rules.yml").Text));
         return
         [

@@ -92,7 +92,8 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
     {
         client?.Dispose();
         if (etcd is not null) await etcd.DisposeAsync();
-        (etcd, client) = (null, null);
+        etcd = null;
+client = null;
     }
 
     public void KillEtcd()

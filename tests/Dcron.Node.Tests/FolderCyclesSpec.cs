@@ -51,7 +51,8 @@ public sealed partial class FolderCyclesSpec
     // Removes directories without incoming or outgoing edges until only cycles and the paths between them remain.
     private static List<Edge> FindCycleEdges(List<Edge> edges)
     {
-        var (users, used) = (edges.Select(edge => edge.From).ToHashSet(), edges.Select(edge => edge.To).ToHashSet());
+        var users = edges.Select(edge => edge.From).ToHashSet();
+var used = edges.Select(edge => edge.To).ToHashSet();
         var left = edges.FindAll(edge => used.Contains(edge.From) && users.Contains(edge.To));
         return left.Count == edges.Count ? left : FindCycleEdges(left);
     }

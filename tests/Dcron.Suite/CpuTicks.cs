@@ -10,7 +10,8 @@ internal readonly record struct CpuTicks(long Busy, long All)
         if (!OperatingSystem.IsLinux()) return default;
         var columns = File.ReadLines("/proc/stat").First().Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var ticks = columns[1..9].Select(column => long.Parse(column, CultureInfo.InvariantCulture)).ToList();
-        var (idle, waitingForDisk) = (ticks[3], ticks[4]);
+        var idle = ticks[3];
+var waitingForDisk = ticks[4];
         return new CpuTicks(ticks.Sum() - idle - waitingForDisk, ticks.Sum());
     }
 

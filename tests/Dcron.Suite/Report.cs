@@ -13,7 +13,8 @@ internal sealed class Report
     public async Task<bool> RunStageAsync(string name, params Func<Task>[] lanes)
     {
         Console.WriteLine($"== {name}");
-        var (since, before) = (TimeProvider.System.GetTimestamp(), CpuTicks.Read());
+        var since = TimeProvider.System.GetTimestamp();
+var before = CpuTicks.Read();
         await Task.WhenAll(lanes.Select(lane => lane()));
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
 
@@ -45,7 +46,8 @@ internal sealed class Report
         foreach (var failure in failures) Console.WriteLine($"FAILED {failure.Split('\n', ';')[0]}");
 
         // It is also a failure if nothing ran.
-        var (passed, failed) = (results.Sum(result => result.Passed), results.Sum(result => result.Failed));
+        var passed = results.Sum(result => result.Passed);
+var failed = results.Sum(result => result.Failed);
         if (passed + failed == 0) failed = 1;
         Console.WriteLine($"{passed} passed, {failed} failed, {skips.Count} skipped");
         return failed == 0 ? 0 : 1;

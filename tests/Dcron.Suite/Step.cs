@@ -22,7 +22,8 @@ internal sealed record Step(string Name, string Program, string[] Arguments)
     /// <summary>Runs the step and counts it as one test, which passes on exit code 0.</summary>
     public async Task<Result> RunAsync()
     {
-        var (path, since) = (Path.Combine(Logs, Name + ".log"), TimeProvider.System.GetTimestamp());
+        var path = Path.Combine(Logs, Name + ".log");
+var since = TimeProvider.System.GetTimestamp();
         var start = new ProcessStartInfo(Program, Arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
         // Tests and their nodes are short-lived, so tiered recompilation pays off only for the hottest methods.
         start.Environment["DOTNET_TC_CallCountThreshold"] = "0x1000";

@@ -38,7 +38,8 @@ internal sealed record TestProject(string Name)
 
         var parts = (File.Exists(trx) ? XDocument.Load(trx).Descendants() : []).ToLookup(element => element.Name.LocalName);
         var tests = parts["UnitTestResult"];
-        var (passed, failed) = (WithOutcome("Passed").Count(), WithOutcome("Failed").Count());
+        var passed = WithOutcome("Passed").Count();
+var failed = WithOutcome("Failed").Count();
         // A crash or an empty run is a failure that the test counts do not show.
         if (failed == 0 && (run.Failed > 0 || (passed == 0 && !MayBeEmpty))) failed = 1;
         var unexplained = run.Failures is [var crash] ? crash : $"{Title} has no test";

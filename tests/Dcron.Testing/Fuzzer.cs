@@ -91,7 +91,8 @@ public sealed class Fuzzer(IReadOnlyList<byte[]> corpus, Func<byte[], bool> pars
     {
         var at = random.Next(input.Count + 1);
         var length = Math.Min(input.Count - at, random.Next(1, random.Next(2) == 0 ? 3 : 40));
-        var (edge, other) = (EdgeCases[random.Next(EdgeCases.Length)], corpus[random.Next(corpus.Count)]);
+        var edge = EdgeCases[random.Next(EdgeCases.Length)];
+var other = corpus[random.Next(corpus.Count)];
         switch (random.Next(12))
         {
             case 0 or 1 when length > 0: input[at] = (byte)random.Next(256); break;

@@ -32,7 +32,9 @@ public sealed class TestNode : IAsyncDisposable
             ["ASPNETCORE_DETAILEDERRORS"] = "true",
         };
         foreach (var (key, value) in command.Variables) variables[key] = value;
-        (Name, Http, this.command) = (name, http, command with { Variables = variables });
+        Name = name;
+Http = http;
+this.command = command with { Variables = variables };
         Http.Timeout = TimeSpan.FromSeconds(90);
         this.start = start ?? AsProcess;
         Run = this.start(this.command);
@@ -130,7 +132,8 @@ public sealed class TestNode : IAsyncDisposable
     public void Restart(Func<Command, INodeRun>? launcher = null)
     {
         start = launcher ?? start;
-        (earlierLog, Run) = (Log, start(command));
+        earlierLog = Log;
+Run = start(command);
     }
 
     /// <summary>Shuts the node down gracefully, restarts it and waits until it is ready.</summary>

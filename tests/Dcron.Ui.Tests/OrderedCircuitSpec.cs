@@ -10,9 +10,12 @@ public sealed class OrderedCircuitSpec
     public async Task An_acknowledgement_does_not_overtake_a_click_that_waits_for_a_render()
     {
         var cancel = TestContext.Current.CancellationToken;
-        var (circuit, dispatcher, seen) = (new OrderedCircuit(), Dispatcher.CreateDefault(), new ConcurrentQueue<string>());
+        var circuit = new OrderedCircuit();
+var dispatcher = Dispatcher.CreateDefault();
+var seen = new ConcurrentQueue<string>();
         await dispatcher.InvokeAsync(() => circuit.OnCircuitOpenedAsync(null!, cancel));
-        var (sent, acknowledged) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        var sent = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+var acknowledged = new TaskCompletionSource();
         using var resumed = new ManualResetEventSlim();
         var rendering = Task.Run(() => dispatcher.InvokeAsync(RenderAsync), cancel);
         await sent.Task;

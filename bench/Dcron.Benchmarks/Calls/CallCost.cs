@@ -43,7 +43,8 @@ internal sealed record CallCost(double Cpu, double P99)
         await window.WaitForStartAsync();
         var before = caller.Usage;
         await caller.ObserveAsync(window, fires, report);
-        var (after, resident) = (caller.Usage, Measures.ResidentMiB(caller.ProcessId));
+        var after = caller.Usage;
+var resident = Measures.ResidentMiB(caller.ProcessId);
 
         var arrivals = await receiver.WaitForArrivalsAsync(work, window);
         var keptUp = double.IsFinite(arrivals.Percentile(0.99));

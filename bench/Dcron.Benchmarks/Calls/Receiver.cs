@@ -61,7 +61,8 @@ internal sealed class Receiver : IAsyncDisposable
     /// <summary>Waits until all calls due in the window have arrived, or until calls stop arriving.</summary>
     public async Task<Arrivals> WaitForArrivalsAsync(Workload work, Window window)
     {
-        var (expected, arrivals) = (work.CountDueTimesIn(window), new Arrivals([], 0, 0));
+        var expected = work.CountDueTimesIn(window);
+var arrivals = new Arrivals([], 0, 0);
         for (var before = -1; arrivals.Lateness.Count < expected && arrivals.Lateness.Count > before; arrivals = ReadArrivals(work, window))
         {
             before = arrivals.Lateness.Count;
@@ -99,7 +100,9 @@ internal sealed class Receiver : IAsyncDisposable
     // A call that is a full period late counts as missing, and as a duplicate for the next due time.
     private Arrivals ReadArrivals(Workload work, Window window)
     {
-        var (late, seen, repeats) = (new List<double>(), new HashSet<(int, long)>(), 0);
+        var late = new List<double>();
+var seen = new HashSet<(int, long)>();
+var repeats = 0;
         foreach (var call in Parse(File.ReadLines(AccessLogPath)).Where(call => work.ContainsJob(call.Job)))
         {
             var due = work.GetLatestDueTime(call.Job, call.Millis / 1000);

@@ -48,7 +48,8 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         var third = samples.Count / 3;
         foreach (var gauge in Gauges)
         {
-            var (middle, last) = (gauge.GetMedian(samples[^(2 * third)..^third]), gauge.GetMedian(samples[^third..]));
+            var middle = gauge.GetMedian(samples[^(2 * third)..^third]);
+var last = gauge.GetMedian(samples[^third..]);
             report.Add($"{gauge.Name}: median of the middle third", middle, gauge.Unit);
             report.Add($"{gauge.Name} levels off: median of the last third", last, gauge.Unit, below: (middle * (1 + gauge.Growth)) + gauge.Noise);
         }
@@ -78,11 +79,14 @@ internal sealed class Soak(bool isShort, Timing timing) : Scenario
         for (var second = Interval; second <= window.Seconds; second += Interval)
         {
             await (window with { Seconds = second }).WaitForEndAsync();
-            var (memory, descriptors, disk) = (Measures.ResidentMiB(node.RunningProcessId), Measures.CountOpenFiles(node.RunningProcessId), node.DataMiB);
+            var memory = Measures.ResidentMiB(node.RunningProcessId);
+var descriptors = Measures.CountOpenFiles(node.RunningProcessId);
+var disk = node.DataMiB;
             var late = receiver.ReadNewArrivals().Where(call => call.Millis >= window.From * 1000)
                 .Select(call => (double)Array.Find(workloads, work => work.ContainsJob(call.Job))!.GetLateness(call));
             var calls = new Arrivals([.. late.Order()], Repeats: 0, Missing: 0);
-            var (p50, p99) = (calls.Percentile(0.5), calls.Percentile(0.99));
+            var p50 = calls.Percentile(0.5);
+var p99 = calls.Percentile(0.99);
             samples.Add(new Sample(memory, descriptors, disk, p99));
             report.AddNote(string.Create(
                 CultureInfo.InvariantCulture, $"{second,8}{memory,12:0}{descriptors,13}{disk,10:0.0}{calls.Lateness.Count,9}{p50,17:0}{p99,9:0}"));

@@ -72,7 +72,8 @@ internal sealed class EtcdBounded(long events) : Scenario
             switch (message)
             {
                 case Write write:
-                    (replyTo, remaining) = (Sender, write.Events);
+                    replyTo = Sender;
+remaining = write.Events;
                     PersistNextBatch();
                     break;
                 case SaveSnapshotSuccess success:

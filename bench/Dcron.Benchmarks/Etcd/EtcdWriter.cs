@@ -26,7 +26,9 @@ internal sealed class EtcdWriter : UntypedPersistentActor
         switch (message)
         {
             case PersistSequentially timed:
-                (replyTo, millis, done) = (Sender, new double[timed.Events], 0);
+                replyTo = Sender;
+millis = new double[timed.Events];
+done = 0;
                 PersistNext();
                 break;
             case PersistPipelined some:

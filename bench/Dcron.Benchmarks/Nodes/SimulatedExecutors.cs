@@ -59,10 +59,13 @@ internal sealed class SimulatedExecutors(NodeUnderTest seed, int first, int coun
         var system = ActorSystem.Create(
             "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
         var common = DcronSettings.From(config.Hocon) with { StartsFile = null };
-        var (greeted, missing) = (new ConcurrentDictionary<int, bool>(), count);
+        var greeted = new ConcurrentDictionary<int, bool>();
+var missing = count;
         foreach (var number in Enumerable.Range(first, count))
         {
-            var (settings, peers, clock) = (common with { NodeName = $"worker-{number:00000}" }, new LinkedPeers(), TimeProvider.System);
+            var settings = common with { NodeName = $"worker-{number:00000}" };
+var peers = new LinkedPeers();
+var clock = TimeProvider.System;
             var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
             var runners = new RunnerSet(new NoopRunner());
             var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null));

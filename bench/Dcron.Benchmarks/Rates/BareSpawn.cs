@@ -13,7 +13,8 @@ internal static class BareSpawn
     {
         var arguments = ToNativeStrings(["/bin/sh", "-c", command]);
         var environment = ToNativeStrings(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}"));
-        var (count, since) = (0L, TimeProvider.System.GetTimestamp());
+        var count = 0L;
+var since = TimeProvider.System.GetTimestamp();
         await Task.WhenAll(Enumerable.Range(0, 2 * Environment.ProcessorCount).Select(_ => Task.Factory.StartNew(Loop, TaskCreationOptions.LongRunning)));
         foreach (var text in arguments.Concat(environment)) Marshal.FreeCoTaskMem(text);
         return count;
@@ -27,7 +28,9 @@ internal static class BareSpawn
 
     private static void Run(nint[] arguments, nint[] environment)
     {
-        var (ends, actions, output) = (new int[2], new byte[256], new byte[64]);
+        var ends = new int[2];
+var actions = new byte[256];
+var output = new byte[64];
         Check(pipe2(ends, CloseOnExec));
         Check(posix_spawn_file_actions_init(actions));
         Check(posix_spawn_file_actions_adddup2(actions, ends[1], 1));

@@ -27,13 +27,19 @@ internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContende
         jobCount = jobs;
         await node.UntilAsync("the last job has run", TimeSpan.FromMinutes(2), async () =>
             (await History.GetStartTimesAsync(node, JobName(jobs - 1))).Any(s => s.Length > 0));
-        var (window, fires) = (timing.NextWindow(), jobs * (long)timing.Seconds);
+        var window = timing.NextWindow();
+var fires = jobs * (long)timing.Seconds;
 
         await window.WaitForStartAsync();
-        var (own, server, before) = (Spent.ForProcess(node.RunningProcessId), store!.Usage, await Metrics.ReadAsync(node));
+        var own = Spent.ForProcess(node.RunningProcessId);
+var server = store!.Usage;
+var before = await Metrics.ReadAsync(node);
         await window.WaitForEndAsync();
-        (own, server) = (Spent.ForProcess(node.RunningProcessId).PerFireSince(own, fires), store.Usage.PerFireSince(server, fires));
-        var (resident, peak, after) = (Measures.ResidentMiB(node.RunningProcessId), Measures.PeakResidentMiB(node.RunningProcessId), await Metrics.ReadAsync(node));
+        own = Spent.ForProcess(node.RunningProcessId).PerFireSince(own, fires);
+server = store.Usage.PerFireSince(server, fires);
+        var resident = Measures.ResidentMiB(node.RunningProcessId);
+var peak = Measures.PeakResidentMiB(node.RunningProcessId);
+var after = await Metrics.ReadAsync(node);
 
         var (runs, lag) = await History.WaitForRunsAsync(node, window, jobs, HistoryCatchUpTimeout);
         LastNodeStats = (

@@ -32,7 +32,8 @@ internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Sce
 
     public static async Task<LoadResult> MeasureStepAsync(IContender contender, string name, int jobs, Timing timing, Report report)
     {
-        var (load, at) = (await contender.MeasureAsync(jobs, timing), $"{name} at {jobs:#,0}/s");
+        var load = await contender.MeasureAsync(jobs, timing);
+var at = $"{name} at {jobs:#,0}/s";
         report.Add($"{at}: due times missing", (jobs * (long)timing.Seconds) - load.Runs.Count);
         report.Add($"{at}: lateness p99", load.Runs.P99, "ms");
         report.Add($"{at}: CPU per thousand due, store included", load.CpuPerThousand, "s");

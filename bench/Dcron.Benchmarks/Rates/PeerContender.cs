@@ -21,9 +21,11 @@ internal sealed class PeerContender(string name, bool durable) : IContender
         isWarm = true;
 
         await window.WaitForStartAsync();
-        var (own, server) = (Spent.ForProcess(peer.ProcessId), peer.ServerUsage);
+        var own = Spent.ForProcess(peer.ProcessId);
+var server = peer.ServerUsage;
         await window.WaitForEndAsync();
-        (own, server) = (Spent.ForProcess(peer.ProcessId).PerFireSince(own, fires), peer.ServerUsage.PerFireSince(server, fires));
+        own = Spent.ForProcess(peer.ProcessId).PerFireSince(own, fires);
+server = peer.ServerUsage.PerFireSince(server, fires);
         var resident = Measures.ResidentMiB(peer.ProcessId);
 
         await Task.Delay(TimeSpan.FromMilliseconds(LoadResult.MaxLatenessMillis), TimeProvider.System);

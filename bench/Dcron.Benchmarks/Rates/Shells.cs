@@ -14,7 +14,8 @@ internal sealed class Shells(int maxJobs, Timing timing) : Scenario
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        var (before, since) = (Measures.CpuSecondsWithChildren(Environment.ProcessId), TimeProvider.System.GetTimestamp());
+        var before = Measures.CpuSecondsWithChildren(Environment.ProcessId);
+var since = TimeProvider.System.GetTimestamp();
         var count = await BareSpawn.CountAsync(Command, TimeSpan.FromSeconds(timing.Seconds), maxJobs * (long)timing.Seconds);
         var bare = count / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
         report.Add("bare loop", bare, "/s");
@@ -29,7 +30,9 @@ internal sealed class Shells(int maxJobs, Timing timing) : Scenario
             (await node.Http.GetStringAsync("metrics")).Contains(AttemptsEndedMetric, StringComparison.Ordinal));
         var window = timing.NextWindow();
         await window.WaitForStartAsync();
-        var (first, own, all) = (await Metrics.ReadAsync(node), new CpuMeter(node.RunningProcessId), Measures.CpuSecondsWithChildren(node.RunningProcessId));
+        var first = await Metrics.ReadAsync(node);
+var own = new CpuMeter(node.RunningProcessId);
+var all = Measures.CpuSecondsWithChildren(node.RunningProcessId);
         var shims = Measures.FindShims(node.RunningProcessId);
         var ofShims = shims.Select(shim => new CpuMeter(shim)).ToList();
         await window.WaitForEndAsync();

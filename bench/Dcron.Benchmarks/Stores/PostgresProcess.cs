@@ -47,7 +47,8 @@ internal sealed class PostgresProcess : IAsyncDisposable
 
     private async Task StartServerAsync()
     {
-        var (data, secret) = (Path.Combine(directory, "data"), Path.Combine(directory, "password"));
+        var data = Path.Combine(directory, "data");
+var secret = Path.Combine(directory, "password");
         await File.WriteAllTextAsync(secret, password);
         if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", "nobody", directory]);
         await RunAsync([.. GetToolCommand("initdb"), "-D", data, "-U", "bench", "-A", "password", $"--pwfile={secret}", "-E", "UTF8", "--locale=C", "--no-sync"]);

@@ -20,7 +20,8 @@ internal sealed class EndpointList : IDisposable
     {
         get
         {
-            var (addresses, before) = (settings.CurrentEndpoints, configured);
+            var addresses = settings.CurrentEndpoints;
+var before = configured;
             return (ReferenceEquals(addresses, before.Addresses) ? before : configured = Open(addresses)).Endpoints;
         }
     }

@@ -60,7 +60,10 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     // Lacking permission is harmless if etcd or another client compacts. A denied revision then disappears eventually.
     private async Task<bool> DetectExternalCompactionAsync(long last, CancellationToken stop)
     {
-        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop)) (isCompactedExternally, deniedRevision) = (true, last);
+        if (deniedRevision > 0 && await IsCompactedAsync(deniedRevision, stop)) {
+isCompactedExternally = true;
+deniedRevision = last;
+}
         else if (deniedRevision == 0) deniedRevision = last;
         return isCompactedExternally;
     }

@@ -19,7 +19,8 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         var serving = CheckQuorumReadAsync("Health check", stop);
         var listing = connection.TryCallAnyEndpointAsync("Listing alarms", timeout, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
         var states = await Task.WhenAll(connection.Endpoints.Select(e => GetMemberStateAsync(e, stop)));
-        var (failure, alarms) = (await serving, (await listing).Answer?.Alarms ?? []);
+        var failure = await serving;
+var alarms = (await listing).Answer?.Alarms ?? [];
 
         var members = states.Select(s => s.Member).ToList();
         var problems = alarms.Select(a => DescribeAlarm(a, Array.Find(states, s => s.Id == a.MemberID)?.Member)).Concat(members.Select(m => m.Problem).Where(p => p.Length > 0)).ToList();

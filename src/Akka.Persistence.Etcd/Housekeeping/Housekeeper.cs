@@ -17,7 +17,8 @@ internal sealed class Housekeeper : IDisposable
 
     public Housekeeper(EtcdConnection connection, EtcdKeys keys, HousekeepingSettings settings, HealthCheck health, ILoggingAdapter log, TimeProvider clock)
     {
-        (this.health, this.log) = (health, log);
+        this.health = health;
+this.log = log;
         compactor = new Compactor(connection, keys, log);
         if (settings.CompactionInterval is { } compaction) _ = RunPeriodicallyAsync(compaction, compactor.CompactAsync, clock, shutdown.Token);
         if (settings.StatusInterval is { } status) _ = RunPeriodicallyAsync(status, CheckAndLogHealthAsync, clock, shutdown.Token);

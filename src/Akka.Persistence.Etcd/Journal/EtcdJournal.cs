@@ -55,7 +55,8 @@ public sealed class EtcdJournal : AsyncWriteJournal
         {
             var first = ((IImmutableList<IPersistentRepresentation>)message.Payload)[0];
             if (records.Count > 0 && (message.PersistenceId != id || first.WriterGuid != writer)) Submit();
-            (id, writer) = (message.PersistenceId, first.WriterGuid);
+            id = message.PersistenceId;
+writer = first.WriterGuid;
 
             var isFirst = records.Count == 0;
             var rejection = TryAddRecords(message, records);

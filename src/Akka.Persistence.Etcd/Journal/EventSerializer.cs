@@ -35,7 +35,10 @@ internal sealed class EventSerializer(ExtendedActorSystem system, EtcdKeys keys,
     {
         var payload = representation.Payload;
         var tags = NoTags;
-        if (payload is Tagged tagged) (payload, tags) = (tagged.Payload, [.. tagged.Tags]);
+        if (payload is Tagged tagged) {
+payload = tagged.Payload;
+tags = [.. tagged.Tags];
+}
 
         var serializer = system.Serialization.FindSerializerFor(payload, defaultSerializer);
         var bytes = AkkaSerialization.WithTransport(system, (serializer, payload), static s => s.serializer.ToBinary(s.payload));

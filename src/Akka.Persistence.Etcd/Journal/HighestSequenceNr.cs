@@ -26,7 +26,11 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
             };
             // Jumping makes little progress if sequence numbers have wide gaps, so fall back to sorting in etcd.
             var sorted = jumps == MaxJumps;
-            if (sorted) (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
+            if (sorted) {
+request.Limit = 1;
+request.SortOrder = RangeRequest.Types.SortOrder.Descend;
+request.SortTarget = RangeRequest.Types.SortTarget.Key;
+}
 
             var page = await connection.RangeAsync($"Reading the highest sequence number of '{persistenceId}'", request, stop);
             if (page.Kvs.Count == 0)

@@ -34,7 +34,8 @@ internal sealed class LargeParser
         {
             rest.CopyTo(buffer);
         }
-        (start, end) = (0, rest.Length);
+        start = 0;
+end = rest.Length;
         bytes.CopyTo(buffer.AsSpan(end));
         end += bytes.Length;
     }

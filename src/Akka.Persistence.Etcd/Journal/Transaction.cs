@@ -98,7 +98,9 @@ internal sealed class Transaction(JournalSettings settings)
 
     private static (int End, int Operations, long Bytes) MeasureAtomicWrite(Write write, int from)
     {
-        var (operations, bytes, end) = (from == 0 && write.RegistersPersistenceId ? 1 : 0, 0L, from);
+        var operations = from == 0 && write.RegistersPersistenceId ? 1 : 0;
+var bytes = 0L;
+var end = from;
         bool ends;
         do
         {

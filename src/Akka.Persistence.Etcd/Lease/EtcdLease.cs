@@ -40,7 +40,8 @@ public sealed class EtcdLease : Coordination.Lease
                 + "whole seconds, at least 2.", nameof(settings));
         var access = etcd.GetAccess(Path, settings.LeaseConfig);
         calls = new LeaseCalls(access.Connection, access.Keys.Lease(settings.LeaseName), settings.LeaseName, settings.OwnerName);
-        (this.log, this.clock) = (log, clock);
+        this.log = log;
+this.clock = clock;
     }
 
     private TimeSpan TimeToLive => Settings.TimeoutSettings.HeartbeatTimeout;

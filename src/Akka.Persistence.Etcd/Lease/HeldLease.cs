@@ -16,7 +16,12 @@ internal sealed class HeldLease : IDisposable
     /// <param name="lost">Called once, with the error that prevented renewal, or with null if etcd reports that the lease expired or has another owner.</param>
     public HeldLease(long id, LeaseCalls calls, LeaseValidity time, TimeProvider clock, ILoggingAdapter log, Action<HeldLease, Exception?> lost)
     {
-        (Id, this.calls, this.time, this.clock, this.log, this.lost) = (id, calls, time, clock, log, lost);
+        Id = id;
+this.calls = calls;
+this.time = time;
+this.clock = clock;
+this.log = log;
+this.lost = lost;
     }
 
     /// <summary>The id of the etcd lease.</summary>
@@ -44,7 +49,8 @@ internal sealed class HeldLease : IDisposable
 
     private async Task<Exception?> RenewUntilLostAsync(CancellationToken stop)
     {
-        var (renewalInterval, retryInterval) = (time.TimeToLive / 3, time.TimeToLive / 15);
+        var renewalInterval = time.TimeToLive / 3;
+var retryInterval = time.TimeToLive / 15;
         var pause = renewalInterval;
         Exception? cause = null;
         while (true)
@@ -59,13 +65,15 @@ internal sealed class HeldLease : IDisposable
             {
                 if (!await calls.KeepAliveAsync(Id, attempt.Token)) return null;
                 time.Renew(asked);
-                (pause, cause) = (renewalInterval, null);
+                pause = renewalInterval;
+cause = null;
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 // Catch everything: the owner must be notified of the loss when the time runs out.
                 if (cause is null) log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Remaining.TotalSeconds);
-                (pause, cause) = (retryInterval, e);
+                pause = retryInterval;
+cause = e;
             }
         }
     }

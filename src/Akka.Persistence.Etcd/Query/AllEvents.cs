@@ -53,7 +53,8 @@ internal sealed class AllEvents(
     /// <summary>Yields the existing events with the revision they were read at. The last item has only the revision.</summary>
     private async IAsyncEnumerable<(EventEnvelope? Envelope, long Through)> ReadExistingAsync(long after, [EnumeratorCancellation] CancellationToken stop)
     {
-        var (through, isAll) = (0L, false);
+        var through = 0L;
+var isAll = false;
         while (!isAll)
         {
             (var entries, through, isAll) = await index.ReadNextAsync(after, through, stop);

@@ -35,7 +35,9 @@ public sealed class EtcdReadJournal :
         var settings = ReadSettings.From(config);
         var etcd = GetAccess(system, config, settings.WritePlugin);
         var log = Logging.GetLogger(system, typeof(EtcdReadJournal));
-        var (connection, keys, clock) = (etcd.Connection, etcd.Keys, TimeProvider.System);
+        var connection = etcd.Connection;
+var keys = etcd.Keys;
+var clock = TimeProvider.System;
         var reader = new EventReader(connection, keys, new ChunkStore(connection, ChunksInFlight), settings.PageEvents, settings.PageSize);
         var serializer = new EventSerializer(system, keys, defaultSerializer: "", clock);
         var envelopes = new Envelopes(serializer, Persistence.Instance.Apply(system).AdaptersFor(settings.WritePlugin));

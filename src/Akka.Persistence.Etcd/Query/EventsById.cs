@@ -25,7 +25,8 @@ internal sealed class EventsById(
     public async IAsyncEnumerable<EventEnvelope> LiveAsync(string persistenceId, long from, long to, [EnumeratorCancellation] CancellationToken stop = default)
     {
         if (to < from || to < 1) yield break;
-        var (start, end) = (keys.Event(persistenceId, 0), keys.EndOfEvents(persistenceId));
+        var start = keys.Event(persistenceId, 0);
+var end = keys.EndOfEvents(persistenceId);
         using var watch = new KeyWatch(connection, $"Watching the events of '{persistenceId}'", start, end, from: 0, log, clock);
         for (var next = Math.Max(1, from); next <= to;)
         {

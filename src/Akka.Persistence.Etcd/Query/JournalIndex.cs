@@ -18,7 +18,8 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
     public async Task<(List<JournalEntry> Entries, long Through, bool IsAll)> ReadNextAsync(long after, long through, CancellationToken stop)
     {
         var picked = new SortedDictionary<long, List<ByteString>>();
-        var (count, bound) = (0, long.MaxValue);
+        var count = 0;
+var bound = long.MaxValue;
         await foreach (var (page, revision) in ReadPagesAsync(stop))
         {
             if (through == 0) through = revision;

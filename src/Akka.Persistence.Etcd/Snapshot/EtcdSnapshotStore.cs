@@ -68,7 +68,8 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     /// <inheritdoc/>
     protected override Task DeleteAsync(SnapshotMetadata metadata, CancellationToken cancellationToken)
     {
-        var (id, number) = (metadata.PersistenceId, metadata.SequenceNr);
+        var id = metadata.PersistenceId;
+var number = metadata.SequenceNr;
         if (metadata.Timestamp == DateTime.MinValue)
             return writeQueue.RunAsync(id, () => writer.DeleteRangeAsync(id, number, number, cancellationToken));
 

@@ -24,7 +24,9 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
     {
         // The last snapshot in the range matches unless a timestamp bound excludes it.
         var request = BuildRangeRequest(persistenceId, criteria);
-        (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
+        request.Limit = 1;
+request.SortOrder = RangeRequest.Types.SortOrder.Descend;
+request.SortTarget = RangeRequest.Types.SortTarget.Key;
         var last = await ReadAsync(persistenceId, request, stop);
         if (last.Count == 0 || last[0].Matches(criteria)) return last.FirstOrDefault();
 

@@ -30,7 +30,9 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
 
     private async Task<byte[]> ReadAsync(IndexedSnapshot snapshot, CancellationToken stop)
     {
-        var (id, sequenceNr, entry) = (snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Index);
+        var id = snapshot.PersistenceId;
+var sequenceNr = snapshot.SequenceNr;
+var entry = snapshot.Index;
         var what = $"Loading the snapshot of '{id}' at {sequenceNr}";
         var bytes = new byte[entry.Size];
         var at = 0;

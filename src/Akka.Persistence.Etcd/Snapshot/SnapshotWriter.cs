@@ -18,7 +18,8 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
     {
         var what = $"Saving the snapshot of '{metadata.PersistenceId}' at {metadata.SequenceNr}";
         index.Write = Guid.NewGuid().ToString("N");
-        var (id, sequenceNr) = (metadata.PersistenceId, metadata.SequenceNr);
+        var id = metadata.PersistenceId;
+var sequenceNr = metadata.SequenceNr;
         var small = bytes.Length <= chunkSize;
         index.Chunks = small ? 1 : await chunks.PutAsync(what, n => keys.SnapshotChunk(id, sequenceNr, index.Write, n), ChunkCutter.Slice(bytes, chunkSize), stop);
         await PutIndexAsync(what, id, sequenceNr, index, small ? UnsafeByteOperations.UnsafeWrap(bytes) : null, stop);

@@ -120,7 +120,8 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
     // A node that misses this update polls for it within a second.
     private void BroadcastThenReply(IActorRef asker, TokenAnswer answer)
     {
-        var (nodes, update) = (apiNodes(), new TokensUpdate(version, tokens.Snapshot, sharedKey));
+        var nodes = apiNodes();
+var update = new TokensUpdate(version, tokens.Snapshot, sharedKey);
         pendingReplies.Add(new PendingReply(version, [.. nodes], Clock.Now() + ConfirmationTimeout, asker, answer));
         foreach (var node in nodes) node.Subscriber.Tell(update, Self);
         SendDueReplies();

@@ -23,7 +23,10 @@ public sealed class TokenSubscriber : UntypedActor
     /// <param name="polls">False if authentication is disabled. The actor then only responds to pushed updates.</param>
     public TokenSubscriber(TokenCopy copy, IActorRef scheduler, bool polls, TimeProvider clock)
     {
-        (this.copy, this.scheduler, this.polls, this.clock) = (copy, scheduler, polls, clock);
+        this.copy = copy;
+this.scheduler = scheduler;
+this.polls = polls;
+this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 

@@ -136,7 +136,9 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         pendingEvaluatorUpdates.ForEach(tell => tell());
         pendingEvaluatorUpdates.Clear();
         isEvaluating = true;
-        var (watches, floor, cancel) = (state.Watches, state.Floor ?? since, shutdown.Token);
+        var watches = state.Watches;
+var floor = state.Floor ?? since;
+var cancel = shutdown.Token;
         _ = Task.Run(() => evaluator.EvaluateAsync(watches, floor, cancel), cancel)
             .PipeTo(Self, Self, success: found => new EvaluationFinished(found, null), failure: e => new EvaluationFinished(new AlertEntry(), e));
     }
@@ -165,7 +167,8 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             foreach (var delivery in due.Deliveries)
             {
                 deliveriesInFlight.Add(delivery.Id);
-                var (message, cancel) = (state.GetMessage(delivery), shutdown.Token);
+                var message = state.GetMessage(delivery);
+var cancel = shutdown.Token;
                 _ = Task.Run(() => alerting.Sender().SendAsync(message, cancel), cancel).PipeTo(
                     Self, Self, receipt => new DeliveryAttempted(delivery, receipt), _ => new DeliveryAttempted(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
             }

@@ -39,7 +39,11 @@ public sealed class AlertMeters : IDisposable
 
     public void Dispose() => gauges.Dispose();
 
-    internal void UpdateGauges(AlertState book) => (open, undelivered) = (book.Watches.Values.Sum(w => w.Open.Length), book.Deliveries.Values.Count(d => !d.IsOver));
+    internal void UpdateGauges(AlertState book) 
+{
+open = book.Watches.Values.Sum(w => w.Open.Length);
+undelivered = book.Deliveries.Values.Count(d => !d.IsOver);
+}
 
     private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
 }

@@ -41,7 +41,10 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         var known = GetOrAddCache(job.Name);
         if (ExpectationRules.InheritsZone(job.Definition)) job = await WithUpstreamZoneAsync(job, known, now, cancel);
         if (ExpectationRules.FindLastDeadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
-            (known.RequiredDueTime, known.Deadline) = (ExpectationRules.FindRequiredDueTime(job, deadline, await ReadUpstreamJobsAsync(job, cancel)), deadline);
+            {
+known.RequiredDueTime = ExpectationRules.FindRequiredDueTime(job, deadline, await ReadUpstreamJobsAsync(job, cancel));
+known.Deadline = deadline;
+}
         var ended = known.LatestResultAtRead == job.Last.FirstOrDefault() ? known.FinishedRuns : [];
         return job with { RequiredDueTime = known.RequiredDueTime, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
     }
@@ -49,7 +52,10 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
     private async Task<JobAlertFacts> WithUpstreamZoneAsync(JobAlertFacts job, JobCache known, DateTimeOffset now, CancellationToken cancel)
     {
         if (known.ZoneReadAt <= job.UpdatedAt || (now - known.ZoneReadAt).Duration() >= ZoneRefreshInterval)
-            (known.Zone, known.ZoneReadAt) = (ExpectationRules.CommonZone((await ReadUpstreamJobsAsync(job, cancel)).Values), now);
+            {
+known.Zone = ExpectationRules.CommonZone((await ReadUpstreamJobsAsync(job, cancel)).Values);
+known.ZoneReadAt = now;
+}
         return job with { Definition = job.Definition with { Expect = job.Definition.Expect with { TimeZone = known.Zone } } };
     }
 

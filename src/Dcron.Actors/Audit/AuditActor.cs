@@ -45,7 +45,8 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
 
     private async Task<AuditAnswer> ReadAsync(ReadAudit read)
     {
-        var (query, found) = (read.Query, new List<AuditEntry>());
+        var query = read.Query;
+var found = new List<AuditEntry>();
         var next = read.Cursor ?? (query.To is { } to ? AuditEntry.GetIdPrefix(to.AddMilliseconds(1)) : null);
         for (var step = 0; step < MaxScanBatches && found.Count < read.Limit; step++)
         {

@@ -56,7 +56,10 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     {
         await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         Dictionary<string, AuditEntry> taken;
-        lock (gate) (taken, pendingEntries) = (pendingEntries, []);
+        lock (gate) {
+taken = pendingEntries;
+pendingEntries = [];
+}
         foreach (var batch in AuditSize.SplitIntoBatches(taken.Values, MaxBatch)) await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
     }
 }

@@ -25,7 +25,10 @@ public sealed class AuditLog : IAudit, IDisposable
 
     public AuditLog(AuditLink link, string node, TimeProvider clock, ILoggingAdapter log)
     {
-        (this.link, this.node, this.clock, this.log) = (link, node, clock, log);
+        this.link = link;
+this.node = node;
+this.clock = clock;
+this.log = log;
         retryTimer = clock.CreateTimer(state => _ = RetryPendingAsync(), null, RetryInterval, RetryInterval);
     }
 

@@ -48,7 +48,8 @@ public sealed record BackupFile(
     /// <inheritdoc cref="Read"/>
     public static async Task<BackupFile> ReadAsync(Stream stream, CancellationToken cancel)
     {
-        var (reader, buffer) = (new BackupFileReader(MaxPagesBytes), new byte[64 * 1024]);
+        var reader = new BackupFileReader(MaxPagesBytes);
+var buffer = new byte[64 * 1024];
         while (await stream.ReadAsync(buffer, cancel) is > 0 and var count) reader.Append(buffer.AsSpan(0, count));
         return reader.Finish();
     }

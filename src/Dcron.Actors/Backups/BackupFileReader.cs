@@ -35,7 +35,8 @@ internal sealed class BackupFileReader(long maxPagesBytes)
             var count = Math.Min(bytes.Length, pending.Length - pendingLength);
             bytes[..count].CopyTo(pending.AsSpan(pendingLength));
             bytes = bytes[count..];
-            (pendingLength, received) = (pendingLength + count, received + count);
+            pendingLength = pendingLength + count;
+received = received + count;
         }
     }
 
@@ -76,7 +77,8 @@ internal sealed class BackupFileReader(long maxPagesBytes)
 
         var rest = bytes[(int)reader.BytesConsumed..];
         rest.CopyTo(pending);
-        (state, pendingLength) = (reader.CurrentState, rest.Length);
+        state = reader.CurrentState;
+pendingLength = rest.Length;
         if (received - pagesText > MaxOtherBytes) throw ChooseError(BackupFile.DamagedError($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
     }
 
@@ -92,7 +94,8 @@ internal sealed class BackupFileReader(long maxPagesBytes)
     private void AddPage(ref Utf8JsonReader reader)
     {
         var page = Decode(ref reader) ?? throw ChooseError(BackupFile.DamagedError($"page {pages.Count + 1} is not Base64 text"));
-        (pagesText, pagesBytes) = (pagesText + reader.ValueSpan.Length, pagesBytes + page.Length + PageOverhead);
+        pagesText = pagesText + reader.ValueSpan.Length;
+pagesBytes = pagesBytes + page.Length + PageOverhead;
         if (pagesBytes > maxPagesBytes)
             throw new InvalidDataException($"The backup needs more than {maxPagesBytes >> 20} MiB of memory. Restore it through a node with more memory.");
         pages.Add(page);

@@ -20,8 +20,11 @@ public sealed partial class ClusterBackups
 
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
     {
-        var (contents, underWay, pauseOfAll) = (new BackupContents(), new List<string>(), (PauseRule?)null);
-        var (tokens, channels) = (new List<AccessToken>(), new List<ManagedChannel>());
+        var contents = new BackupContents();
+var underWay = new List<string>();
+var pauseOfAll = (PauseRule?)null;
+        var tokens = new List<AccessToken>();
+var channels = new List<ManagedChannel>();
         foreach (var page in backup.ReadPages())
         {
             contents = contents.AddPage(page);
@@ -91,7 +94,8 @@ public sealed partial class ClusterBackups
         var (entry, refusal) = ChannelRules.Decide(present, new ChannelCommand.Restore([.. channels]), version: 0);
         if (refusal.Length > 0) throw new BackupRefusedException(refusal);
 
-        var (notes, keys) = (new List<string>(), channelCopy.ReadKeys());
+        var notes = new List<string>();
+var keys = channelCopy.ReadKeys();
         if (channels.Select(one => one.Name).Except(entry.Saved.Select(one => one.Name)).ToList() is [_, ..] kept)
             notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
         // All names, because each needs attention.
@@ -113,7 +117,8 @@ public sealed partial class ClusterBackups
     /// <param name="finalPause">The pause that replaces the restore's own, or null to let jobs run.</param>
     private async Task<IEnumerable<string>> WriteBackupAsync(BackupFile backup, RestoreRequest request, string pauseReason, SetPause? finalPause, CancellationToken cancel)
     {
-        var (notes, kept) = (new List<string>(), new List<string>());
+        var notes = new List<string>();
+var kept = new List<string>();
         try
         {
             await RetryAsync(() => client.PauseJobsAsync(new SetPause(null, pauseReason, ClusterFindings.RestorePauseAuthor, Until: null), cancel));

@@ -23,7 +23,9 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     public async Task<BackupFile> CreateAsync(CancellationToken cancel)
     {
         var partitions = (await CheckReleasesAsync(cancel)).Partitions;
-        var (at, contents, pages) = (clock.Now(), new BackupContents(), new List<ReadOnlyMemory<byte>>());
+        var at = clock.Now();
+var contents = new BackupContents();
+var pages = new List<ReadOnlyMemory<byte>>();
         var pauses = await ReadPausesAsync(cancel);
         if (pauses.Any(IsRestorePause)) throw new BackupRefusedException("A restore is incomplete, so a backup would be missing jobs. Finish the restore first.");
 
@@ -49,7 +51,8 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             {
                 var page = await AskAsync<BackupPage>(asked, cancel);
                 if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0) pages.Add(BackupFile.Compress(page));
-                (contents, asked) = (contents.AddPage(page), asked with { After = page.Next });
+                contents = contents.AddPage(page);
+asked = asked with { After = page.Next };
             }
             while (asked.After is not null);
         }
@@ -67,7 +70,8 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     // An older scheduler would not respond, or would restore jobs without their state. This node would drop a newer one's job fields.
     private async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
     {
-        var (cluster, own) = (await client.ShowClusterAsync(cancel), BackupFile.ThisRelease.ToString());
+        var cluster = await client.ShowClusterAsync(cancel);
+var own = BackupFile.ThisRelease.ToString();
         return cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own) is { } other
             ? throw new BackupRefusedException($"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first.")
             : cluster;

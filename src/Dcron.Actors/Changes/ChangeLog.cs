@@ -74,7 +74,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
 
     private Task Enqueue(ChangeUpdate update)
     {
-        var (bytes, isSupported) = (update.Bytes, store.IsSupported);
+        var bytes = update.Bytes;
+var isSupported = store.IsSupported;
         lock (gate)
         {
             var isKept = isSupported && queuedBytes + bytes <= MaxQueuedBytes;
@@ -90,7 +91,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
     {
         var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         queue.Enqueue((update, bytes, stored));
-        (queuedBytes, lastWrite) = (queuedBytes + bytes, stored.Task);
+        queuedBytes = queuedBytes + bytes;
+lastWrite = stored.Task;
     }
 
     private void MarkGap(bool isSupported)

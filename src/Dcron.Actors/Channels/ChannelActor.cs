@@ -46,7 +46,8 @@ internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> n
     protected override bool Recover(object entry)
     {
         if (entry is not ChannelEntry stored) return false;
-        (channels, hasStored) = (stored.ApplyTo(channels), true);
+        channels = stored.ApplyTo(channels);
+hasStored = true;
         return true;
     }
 

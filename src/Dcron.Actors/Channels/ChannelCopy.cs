@@ -21,7 +21,8 @@ public sealed class ChannelCopy
 
     public ChannelCopy(ChannelFiles files, TimeProvider clock)
     {
-        (this.files, this.clock) = (files, clock);
+        this.files = files;
+this.clock = clock;
         Current = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
     }
 
@@ -41,7 +42,8 @@ public sealed class ChannelCopy
             var isOutdated = last is not null && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
                 && clock.GetElapsedTime(acceptedAt) < RejectOlderUpdatesFor;
             var isNew = !isOutdated && (update.Term, update.Version) != (last?.Term, last?.Version);
-            var (known, onDisk) = (Current.Value, files.ReadKeys());
+            var known = Current.Value;
+var onDisk = files.ReadKeys();
             ImmutableArray<ChannelKey> keys = [.. known.Keys.Union(onDisk).Union(update.Keys)];
             files.SaveKeys(keys.Except(onDisk));
             if (isNew) files.SaveChannels(update.Channels);

@@ -13,7 +13,8 @@ public sealed class ChannelSubscriber(ChannelCopy copy) : UntypedActor
 
     protected override void OnReceive(object message)
     {
-        var (self, scheduler) = (Self, Sender);
+        var self = Self;
+var scheduler = Sender;
         switch (message)
         {
             // Run on the thread pool, because applying the update writes files.

@@ -49,7 +49,8 @@ public sealed partial class DcronClient
         var latest = execution ?? found.Closed.MaxBy(closed => closed.Attempts.Max(attempt => attempt.Result?.FinishedAt))?.Id;
         var isKnown = (latest is { } id && await FindExecutionAsync(id, cancel) is not null) || (execution is null && found.Job is not null);
 
-        var (count, step) = (0, new OutputDeleted(0, Next: null));
+        var count = 0;
+var step = new OutputDeleted(0, Next: null);
         do
         {
             step = await AskHistoryAsync<OutputDeleted>(new DeleteOutput(job, execution, step.Next), cancel);

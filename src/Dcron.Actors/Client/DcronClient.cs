@@ -39,7 +39,12 @@ public sealed partial class DcronClient : IDcronClient
     /// <param name="projection">The read model, which identifies unfinished executions and is refreshed after changes. Null if this node has none.</param>
     public DcronClient(IActorRef scheduler, IActorRef directory, IPeers peers, TimeSpan timeout, TimeProvider clock, JobProjection? projection = null)
     {
-        (this.scheduler, this.directory, this.peers, this.timeout, this.clock, this.projection) = (scheduler, directory, peers, timeout, clock, projection);
+        this.scheduler = scheduler;
+this.directory = directory;
+this.peers = peers;
+this.timeout = timeout;
+this.clock = clock;
+this.projection = projection;
         output = new AttemptOutput(peers, FindExecutionAsync, clock);
     }
 

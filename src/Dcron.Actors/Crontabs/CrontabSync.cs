@@ -35,7 +35,11 @@ internal sealed class CrontabSync(string host, long firstNumber)
     /// <summary>The time since which no report has been recorded, or null if the last one was.</summary>
     public DateTimeOffset? FailingSince { get; private set; }
 
-    public void MarkChanged(bool linesChanged = false) => (hasChanges, mustDeclare) = (true, mustDeclare || linesChanged);
+    public void MarkChanged(bool linesChanged = false) 
+{
+hasChanges = true;
+mustDeclare = mustDeclare || linesChanged;
+}
 
     public bool IsDue(SchedulerSession? current, DateTimeOffset now)
     {
@@ -55,8 +59,12 @@ internal sealed class CrontabSync(string host, long firstNumber)
             : null;
         // The declaration and the results together might not fit in a message.
         if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
-        (session, inFlight, sentAt, wait) = (current, new PendingReport(++number, head.Through, declares), now, ResendTimeout);
-        (hasChanges, mustDeclare) = (!head.IsAll, false);
+        session = current;
+inFlight = new PendingReport(++number, head.Through, declares);
+sentAt = now;
+wait = ResendTimeout;
+        hasChanges = !head.IsAll;
+mustDeclare = false;
         FailingSince ??= now;
         var results = head.IsAll ? head.Results with { Runs = head.Results.Runs.AddRange(planner.Unfinished) } : head.Results;
         return new CrontabReport(current.Term, current.Process, current.Number, number, planner.Now, results)
@@ -80,9 +88,14 @@ internal sealed class CrontabSync(string host, long firstNumber)
     {
         if (inFlight is not { } flight || flight.Number != orders.Number) return false;
         var mustRetry = !orders.IsRecorded || orders.IsProvisional;
-        (inFlight, Problems, wait) = (null, orders.Problems, mustRetry ? RetryAfter : TimeSpan.Zero);
+        inFlight = null;
+Problems = orders.Problems;
+wait = mustRetry ? RetryAfter : TimeSpan.Zero;
         if (mustRetry) MarkChanged(linesChanged: orders.IsRejected);
-        if (orders.IsRecorded) (RecordedThrough, FailingSince) = (Math.Max(RecordedThrough, flight.Through), null);
+        if (orders.IsRecorded) {
+RecordedThrough = Math.Max(RecordedThrough, flight.Through);
+FailingSince = null;
+}
         HasSynced |= orders is { IsRejected: false, IsProvisional: false };
         return !orders.IsRejected;
     }

@@ -24,7 +24,9 @@ internal sealed class LocalOutbox
 
     public LocalOutbox(string folder, Action<string> warn, long bound = DefaultMaxBytes)
     {
-        (this.folder, this.warn, this.bound) = (folder, warn, bound);
+        this.folder = folder;
+this.warn = warn;
+this.bound = bound;
         if (LocalStore.Try(() => PrivateFile.CreateFolder(folder)) is not null) return;
         foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
             if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))

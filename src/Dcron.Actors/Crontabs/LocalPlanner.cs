@@ -98,7 +98,10 @@ internal sealed class LocalPlanner
     /// <param name="messages">Scans, the scheduler's orders, and the local executor link's messages to the partition.</param>
     public LocalRound RunRound(IReadOnlyList<object> messages, DateTimeOffset clock)
     {
-        var (jump, duplicates, once, isFirst) = (clock - Now, Duplicates, onceLines, !hasLines);
+        var jump = clock - Now;
+var duplicates = Duplicates;
+var once = onceLines;
+var isFirst = !hasLines;
         var resets = ClockResets.IsAhead(Now, clock) && messages.Any(message => message is CrontabOrders { ResetsClock: true });
         Now = resets ? clock : Instants.Later(Now, clock);
         IsClockSetBack = ClockResets.IsAhead(Now, clock);

@@ -41,8 +41,12 @@ internal sealed class LocalPlannerActor : UntypedActor
 
     public LocalPlannerActor(DcronSettings settings, NodeInfo node, NodeCrontabs crontabs, LocalStore store, string boot, TimeProvider clock)
     {
-        (this.node, this.crontabs, this.store, this.clock) = (node, crontabs, store, clock);
-        var (saved, now) = (store.State, clock.Now());
+        this.node = node;
+this.crontabs = crontabs;
+this.store = store;
+this.clock = clock;
+        var saved = store.State;
+var now = clock.Now();
         planner = new LocalPlanner(settings, saved, boot, now, log);
         sync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
         timer = new WakeTimer(clock, Self);
@@ -93,17 +97,21 @@ internal sealed class LocalPlannerActor : UntypedActor
 
     private void Save(SavedRound pending)
     {
-        var (state, through) = (pending.Round.HasChanged ? planner.State : null, sync.RecordedThrough);
+        var state = pending.Round.HasChanged ? planner.State : null;
+var through = sync.RecordedThrough;
         var results = pending.Records.Select(one => new LocalResults([], [], one.Batch.Records)).Append(pending.Round.Results).Where(part => !part.IsEmpty);
-        (isSaving, removedThrough) = (true, through);
+        isSaving = true;
+removedThrough = through;
         _ = Task.Run(() => pending with { Disk = store.Commit(state, results, through, readsHead: pending.Session is not null) }).PipeTo(Self);
     }
 
     private void FinishRound(SavedRound saved)
     {
         var now = clock.Now();
-        (isSaving, diskProblem) = (false, saved.Disk.Problem);
-        (crontabs.Duplicates, crontabs.Attempts) = (planner.Duplicates, planner.Attempts);
+        isSaving = false;
+diskProblem = saved.Disk.Problem;
+        crontabs.Duplicates = planner.Duplicates;
+crontabs.Attempts = planner.Attempts;
         saved.Round.Round.Complete(Self);
         foreach (var (batch, executor) in saved.Records) executor.Tell(new AttemptsRecorded(batch.From, batch.Number));
         if (saved is { Session: { } session, Disk.Head: { } head })
@@ -117,7 +125,8 @@ internal sealed class LocalPlannerActor : UntypedActor
     private void LinkExecutor()
     {
         isLinked = true;
-        var (executor, partitions) = (Context.ActorSelection($"/user/{ClusterPeers.ExecutorName}"), new[] { Self });
+        var executor = Context.ActorSelection($"/user/{ClusterPeers.ExecutorName}");
+var partitions = new[] { Self };
         Context.ActorOf(Props.Create(() => new ExecutorLink(ExecutorLink.LocalTerm, node, executor, partitions, clock)));
     }
 

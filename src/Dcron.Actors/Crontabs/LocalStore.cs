@@ -28,7 +28,9 @@ internal sealed class LocalStore : IDisposable
     /// <exception cref="IOException">Another process of this node is running, or the directory cannot be created.</exception>
     public LocalStore(string folder, FallbackFolder fallback, Action<string> warn)
     {
-        (StateFile, this.fallback, this.warn) = (Path.Combine(folder, "state"), fallback, warn);
+        StateFile = Path.Combine(folder, "state");
+this.fallback = fallback;
+this.warn = warn;
         PrivateFile.CreateFolder(folder);
         ownership = AcquireLock(folder);
         outbox = new LocalOutbox(Path.Combine(folder, OutboxName), warn);
@@ -91,7 +93,8 @@ internal sealed class LocalStore : IDisposable
 
     private void Save(LocalState next)
     {
-        var (bytes, cause) = (LocalFiles.Encode(next), (string?)null);
+        var bytes = LocalFiles.Encode(next);
+var cause = (string?)null;
         var failure = Try(() => cause = fallback.Write(StateFile, path => PrivateFile.Write(path, bytes)));
         if ((failure ?? cause) is null)
         {

@@ -56,7 +56,8 @@ internal sealed class ExecutionLease(TimeSpan length, IBootClock clock)
     // The latest timestamp since which a quorum has confirmed.
     private long? ComputeValidFromMajority()
     {
-        var (count, lowest) = (0, false);
+        var count = 0;
+var lowest = false;
         foreach (var (by, stamp) in confirmed.Where(c => schedulers.Contains(c.Key)).Select(c => (c.Key, c.Value.Stamp)).OrderByDescending(c => c.Stamp))
         {
             count++;

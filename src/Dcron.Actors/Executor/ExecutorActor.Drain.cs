@@ -43,7 +43,9 @@ internal sealed partial class ExecutorActor
 
     private void Drain(StopWork stop, IActorRef asker)
     {
-        (pendingDrain, drainRequester, isDowned) = (null, asker, stop == StopWork.AfterDowning);
+        pendingDrain = null;
+drainRequester = asker;
+isDowned = stop == StopWork.AfterDowning;
         giveUpArmedAt = clock.Now() + RevocationTimeout;
         var left = LeftToSuccessor;
         var others = ledger.RunningCount - left;

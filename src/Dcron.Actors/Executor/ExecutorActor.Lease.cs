@@ -21,7 +21,8 @@ internal sealed partial class ExecutorActor
 
     private void RequestLease(DateTimeOffset now)
     {
-        var (confirmers, joining) = (peers.LeaseConfirmers(), peers.JoiningConfirmers());
+        var confirmers = peers.LeaseConfirmers();
+var joining = peers.JoiningConfirmers();
         var stamp = lease.BeginRequest([.. confirmers.Select(AddressOf)], [.. joining.Select(AddressOf)]);
         if (!pulses.TryBeginRenewal(lease.IsValid, now, stamp)) return;
         var queued = (CanStartAttempts ? ledger.AwaitingOverlap + ledger.AwaitingSlot : ledger.CountWaiting(now)) + (RelayedCrontabs?.LocalPulse?.Queued ?? 0);

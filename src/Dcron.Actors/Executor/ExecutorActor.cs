@@ -54,7 +54,12 @@ internal sealed partial class ExecutorActor : UntypedActor
         NodeCrontabs? crontabs = null)
     {
         (this.crontabs, meters) = (crontabs, crontabs?.Meters ?? new());
-        (this.settings, this.self, this.peers, this.runners, this.clock, this.traces) = (settings, self, peers, runners, clock, traces);
+        this.settings = settings;
+this.self = self;
+this.peers = peers;
+this.runners = runners;
+this.clock = clock;
+this.traces = traces;
         clockCheckedAt = lastStart = clock.Now();
         var actor = Self;
         starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log, fallback: settings.Fallback);
@@ -75,7 +80,8 @@ internal sealed partial class ExecutorActor : UntypedActor
 
     protected override void PreStart()
     {
-        var (outputs, time) = (running.Outputs, clock);
+        var outputs = running.Outputs;
+var time = clock;
         Context.ActorOf(Props.Create(() => new LiveOutputActor(outputs, time)), LiveOutputActor.Name);
         MeasureCapacity();
         Adopt();

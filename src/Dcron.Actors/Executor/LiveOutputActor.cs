@@ -31,7 +31,8 @@ internal sealed class LiveOutputActor : UntypedActor
     /// <param name="running">The output buffers of the running attempts.</param>
     public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
     {
-        (this.running, this.clock) = (running, clock);
+        this.running = running;
+this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 

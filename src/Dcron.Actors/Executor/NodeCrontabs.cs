@@ -63,14 +63,16 @@ public sealed class NodeCrontabs(ILogger? log = null) : IDisposable
 
     internal void Publish(WatchedCrontabs scan)
     {
-        (lines, Scan) = (scan.Lines.ToDictionary(line => line.Job.Name), scan);
+        lines = scan.Lines.ToDictionary(line => line.Job.Name);
+Scan = scan;
         Planner.Tell(scan, ActorRefs.NoSender);
     }
 
     /// <summary>Finds the line that an order refers to in this node's own files. Returns null if the attempt must be skipped.</summary>
     internal WatchedLine? Resolve(ArmedAttempt attempt, out string whySkipped)
     {
-        var (job, node) = (attempt.Id.Execution.Job, attempt.Id.Node);
+        var job = attempt.Id.Execution.Job;
+var node = attempt.Id.Node;
         var line = lines.GetValueOrDefault(job);
         var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
         if (line is null || line.Job.Crontab!.Digest != attempt.LineDigest) whySkipped = StoredReason.Declined(node);

@@ -10,7 +10,11 @@ internal sealed class ReportRetry
     private DateTimeOffset nextRetryAt;
 
     /// <summary>Resets the backoff after everything has been sent.</summary>
-    public void Restart(DateTimeOffset now) => (wait, nextRetryAt) = (InitialBackoff, now + InitialBackoff);
+    public void Restart(DateTimeOffset now) 
+{
+wait = InitialBackoff;
+nextRetryAt = now + InitialBackoff;
+}
 
     /// <summary>Results that ended before the returned time must be resent. Null if no retry is due yet.</summary>
     public DateTimeOffset? GetResendCutoff(DateTimeOffset now) => now.HasReached(nextRetryAt, wait) ? now - wait : null;

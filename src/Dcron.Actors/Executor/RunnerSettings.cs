@@ -33,7 +33,8 @@ public static class RunnerSettings
 
     public static RunnerOptions Read(Config config)
     {
-        var (own, data) = (config.GetConfig(Section), config.GetString("dcron.data-dir", ""));
+        var own = config.GetConfig(Section);
+var data = config.GetString("dcron.data-dir", "");
         var limits = own.GetConfig("limits");
         return new RunnerOptions
         {

@@ -31,7 +31,10 @@ internal sealed class StallMonitor : UntypedActor
 
     public StallMonitor(DcronSettings settings, IReadOnlyList<IActorRef> partitions, IPeers peers, TimeProvider clock)
     {
-        (times, this.partitions, this.peers, this.clock) = (new StallTimes(settings.StallAfter), partitions, peers, clock);
+        times = new StallTimes(settings.StallAfter);
+this.partitions = partitions;
+this.peers = peers;
+this.clock = clock;
         detector = new StallDetector(times, settings.NodeName, partitions.Count, clock.Now());
         meters = new StallMeters(settings.NodeName);
         timer = new WakeTimer(clock, Self);

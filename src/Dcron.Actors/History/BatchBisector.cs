@@ -27,7 +27,8 @@ internal static class BatchBisector
 
     private static async Task<IReadOnlyList<string>> WriteHalvesAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
     {
-        var (attemptSplit, skipSplit) = ((attempts.Count + 1) / 2, skips.Count / 2);
+        var attemptSplit = (attempts.Count + 1) / 2;
+var skipSplit = skips.Count / 2;
         return
         [
             .. await WriteAsync(store, [.. attempts.Take(attemptSplit)], [.. skips.Take(skipSplit)], cancel),

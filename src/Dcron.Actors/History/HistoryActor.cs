@@ -54,7 +54,9 @@ public sealed class HistoryActor : UntypedActor
     /// <param name="maxAge">The maximum age of a finished record, or zero for no age limit.</param>
     public HistoryActor(IExecutionStore store, TimeProvider clock, TimeSpan maxAge)
     {
-        (this.store, this.clock, this.maxAge) = (store, clock, maxAge);
+        this.store = store;
+this.clock = clock;
+this.maxAge = maxAge;
         stopping = shutdown.Token;
         var self = Self;
         minuteTimer = clock.CreateTimer(_ => self.Tell(MinutePassed.Instance), null, Minute, Minute);
@@ -158,7 +160,8 @@ public sealed class HistoryActor : UntypedActor
     private void Write()
     {
         if (writing.Count == 0) writing = queue.DequeueForWrite();
-        var (batches, began) = (writing, clock.GetTimestamp());
+        var batches = writing;
+var began = clock.GetTimestamp();
         TrackOperation(Task.Run(async () =>
         {
             var refusals = await BatchBisector.WriteAsync(store, coalescer.MergeAttempts(batches), BatchCoalescer.MergeSkips(batches), stopping);

@@ -30,8 +30,11 @@ public sealed class HistoryOutbox
 
     /// <param name="outputBound">The total size in bytes above which output is dropped.</param>
     /// <param name="recordBound">The total size in bytes above which the oldest records are dropped, once no output is left.</param>
-    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024) =>
-        (this.outputBound, this.recordBound) = (outputBound, recordBound);
+    public HistoryOutbox(long outputBound = 64L * 1024 * 1024, long recordBound = 256L * 1024 * 1024) 
+{
+this.outputBound = outputBound;
+this.recordBound = recordBound;
+}
 
     /// <summary>The number of records, including those in flight.</summary>
     public int Count => waiting.Count + inFlight.Sum(f => f.Entries.Count);
@@ -120,7 +123,8 @@ public sealed class HistoryOutbox
     private InFlightBatch FormBatch()
     {
         var entries = new List<Entry>(Math.Min(waiting.Count, MaxBatchRecords));
-        var (budget, rows) = (new MessageBudget(MaxBatchBytes), 0);
+        var budget = new MessageBudget(MaxBatchBytes);
+var rows = 0;
         while (rows < MaxBatchRecords && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes))
         {
             waiting.Dequeue().Sent = true;
@@ -141,9 +145,17 @@ public sealed class HistoryOutbox
 
     private sealed class Entry
     {
-        public Entry(AttemptRecord attempt) => (Attempt, Bytes) = (attempt, RecordOverhead + MessageSize.Of(attempt));
+        public Entry(AttemptRecord attempt) 
+{
+Attempt = attempt;
+Bytes = RecordOverhead + MessageSize.Of(attempt);
+}
 
-        public Entry(SkipRecord skip) => (Skip, Bytes) = (skip, RecordOverhead + MessageSize.Of(skip));
+        public Entry(SkipRecord skip) 
+{
+Skip = skip;
+Bytes = RecordOverhead + MessageSize.Of(skip);
+}
 
         public AttemptRecord? Attempt { get; private set; }
         public SkipRecord? Skip { get; }

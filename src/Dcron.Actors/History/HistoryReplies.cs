@@ -64,7 +64,10 @@ internal static class HistoryReplies
         foreach (var (i, attempt) in attempts.Index().OrderByDescending(x => x.Item.Result.FinishedAt))
         {
             var output = MessageSize.Of(attempt) - MessageSize.Of(shown[i]);
-            if (output <= room) (shown[i], room) = (attempt, room - output);
+            if (output <= room) {
+shown[i] = attempt;
+room = room - output;
+}
         }
 
         return execution with { Attempts = [.. shown] };

@@ -12,7 +12,8 @@ internal static class OutputDeletion
     public static async Task<OutputDeleted> StepAsync(IExecutionStore store, DeleteOutput asked, CancellationToken cancel)
     {
         var page = asked.Execution is null ? await store.ListAsync(asked.Job, asked.Cursor, ExecutionsPerStep, cancel) : null;
-        var (changed, records) = (0, new List<AttemptRecord>());
+        var changed = 0;
+var records = new List<AttemptRecord>();
         foreach (var id in page?.Items.Select(execution => execution.Id) ?? [asked.Execution!.Value])
         {
             var attempts = ((await store.FindAsync(id, cancel))?.Attempts ?? []).Where(attempt => attempt.Output is not ("" or OutputNotes.Deleted)).ToList();

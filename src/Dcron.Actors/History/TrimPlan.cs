@@ -24,7 +24,8 @@ internal sealed class TrimPlan
     {
         var job = attempt.Id.Execution.Job;
         if (!jobWrites.TryGetValue(job, out var entry)) jobWrites[job] = entry = new JobWrites();
-        (entry.Keep, entry.Due) = (attempt.Keep, attempt.Id.Execution.Due.UtcTicks);
+        entry.Keep = attempt.Keep;
+entry.Due = attempt.Id.Execution.Due.UtcTicks;
         entry.CountWrite(now);
     }
 
@@ -83,7 +84,8 @@ internal sealed class TrimPlan
         while (taken.Count < most && queue.TryDequeue(out var job))
         {
             var entry = jobWrites[job];
-            (entry.IsQueued, entry.Rows) = (false, 0);
+            entry.IsQueued = false;
+entry.Rows = 0;
             taken[job] = entry.Keep;
         }
 

@@ -38,7 +38,9 @@ internal sealed class WriteQueue(long maxBytes)
     public List<Batch> DequeueForWrite()
     {
         var taken = new List<Batch>();
-        var (rows, records, size) = (0, 0, 0L);
+        var rows = 0;
+var records = 0;
+var size = 0L;
         bool Fits(Batch next) => rows + next.Rows <= MaxRows && records + next.Attempts.Count <= MaxRecords && size + next.Bytes <= MaxWriteBytes;
         while (waiting.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
         {

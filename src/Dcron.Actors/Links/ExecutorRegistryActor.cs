@@ -102,7 +102,8 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private void PublishNodeChanges(ExecutorRegistry before, RegistryStep step)
     {
         List<Update> updates = [];
-        var (ends, bars) = (step.Removals.ToDictionary(end => end.Process), step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why));
+        var ends = step.Removals.ToDictionary(end => end.Process);
+var bars = step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why);
         foreach (var process in bars.Keys.Union(ends.Keys))
         {
             if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;

@@ -30,7 +30,8 @@ internal sealed class EvictionDetector : UntypedActor
 
     public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
-        (this.seeds, this.clock) = (seeds, clock);
+        this.seeds = seeds;
+this.clock = clock;
         timer = new WakeTimer(clock, Self);
     }
 

@@ -19,7 +19,8 @@ internal sealed class GossipReader
     /// <param name="stableAfter">How long a member must be unreachable before that counts.</param>
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
-        (this.cluster, this.stableAfter) = (cluster, stableAfter);
+        this.cluster = cluster;
+this.stableAfter = stableAfter;
         unreachable = new UnreachableTracker(cluster.SelfUniqueAddress, reachability, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
     }
 

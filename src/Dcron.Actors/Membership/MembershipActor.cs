@@ -54,7 +54,12 @@ internal sealed class MembershipActor : UntypedActor
     public MembershipActor(
         ListedNode self, MembershipCoordinator coordinator, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
     {
-        (this.self, this.coordinator, this.store, this.effects, this.clock, this.boot) = (self, coordinator, store, effects, clock, boot);
+        this.self = self;
+this.coordinator = coordinator;
+this.store = store;
+this.effects = effects;
+this.clock = clock;
+this.boot = boot;
         gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
         searchLoggedAt = Now;
@@ -107,7 +112,8 @@ internal sealed class MembershipActor : UntypedActor
     private void Poll()
     {
         if (isPolling || isShuttingDown) return;
-        (isPolling, pollAgain) = (true, false);
+        isPolling = true;
+pollAgain = false;
         var own = new StoreHeartbeat(self, ++heartbeatCount, coordinator.IsMember);
         _ = AskAsync(own).PipeTo(Self);
 

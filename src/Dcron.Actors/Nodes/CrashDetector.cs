@@ -30,7 +30,8 @@ internal sealed class CrashDetector : UntypedActor
     /// <param name="probe">Null if a closed port proves nothing in this network. Only reported stops count then.</param>
     public CrashDetector(IPortProbe? probe, TimeProvider clock)
     {
-        (this.probe, this.clock) = (probe, clock);
+        this.probe = probe;
+this.clock = clock;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
     }
 

@@ -68,7 +68,8 @@ public sealed class NodeDirectoryActor : UntypedActor
             case TermKnown m: term = Math.Max(term, m.Term); break;
             case MembershipMode m: tableDecides = m.TableDecides; break;
             case AskTerm: Sender.Tell(new TermKnown(term)); break;
-            case Drains m when m.Term >= drains.Term: (drains, cachedLinkedViews) = (m, null); break;
+            case Drains m when m.Term >= drains.Term: drains = m;
+cachedLinkedViews = null; break;
             case Drains: break; // from an earlier term
             case AskNodes: Sender.Tell(new NodesShown(BuildNodeViews())); break;
             case UpdateBatch m: UpdateTerm(m); break;
@@ -127,7 +128,9 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         // The gateway reports terms, so the subscription to all job updates is unnecessary.
         if (linked.Term == 0 && update.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
-        (linked, cachedLinkedViews, term) = (update, null, Math.Max(term, update.Term));
+        linked = update;
+cachedLinkedViews = null;
+term = Math.Max(term, update.Term);
     }
 
     private void OnMemberReloaded(MemberReloaded news)

@@ -33,7 +33,8 @@ internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
     protected override void OnReceive(object message)
     {
         if (profile.Value is not { } current) return;
-        var (news, state) = (new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current), cluster.State);
+        var news = new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current);
+var state = cluster.State;
         foreach (var member in state.Members.Except(state.Unreachable).Where(IsRecipient))
             Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(news);
         timer.WakeAt(clock.Now().AddSeconds(1));

@@ -17,7 +17,8 @@ public sealed class SplitWatchProvider(ActorSystem system, Cluster cluster) : ID
         get
         {
             if (settings.DowningStrategy != SplitBrainResolverSettings.KeepMajorityName) return resolver.DowningActorProps;
-            var (members, stableAfter) = (cluster, settings.DowningStableAfter);
+            var members = cluster;
+var stableAfter = settings.DowningStableAfter;
             return Props.Create(() => new SplitWatch(members, stableAfter));
         }
     }

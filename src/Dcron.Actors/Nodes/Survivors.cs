@@ -70,7 +70,8 @@ internal static class Survivors
     private static bool HasMajority(IReadOnlyList<Voter> members, ImmutableHashSet<UniqueAddress> part)
     {
         var schedulers = members.Where(m => m.IsScheduler).ToList();
-        var (inside, outside) = (schedulers.Count(m => m.IsUp && part.Contains(m.Id)), schedulers.Count(m => !part.Contains(m.Id)));
+        var inside = schedulers.Count(m => m.IsUp && part.Contains(m.Id));
+var outside = schedulers.Count(m => !part.Contains(m.Id));
         return inside > outside || (inside == outside && schedulers.Find(m => m.IsUp) is { } lowest && part.Contains(lowest.Id));
     }
 }

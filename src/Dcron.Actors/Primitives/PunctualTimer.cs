@@ -11,7 +11,8 @@ internal sealed class PunctualTimer : ITimer
 
     public PunctualTimer(TimeProvider clock, Action callback)
     {
-        (this.clock, this.callback) = (clock, callback);
+        this.clock = clock;
+this.callback = callback;
         new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
     }
 

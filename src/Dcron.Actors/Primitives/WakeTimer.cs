@@ -15,7 +15,11 @@ internal sealed class WakeTimer : IDisposable
     {
     }
 
-    private WakeTimer(TimeProvider clock, ITimer timer) => (this.clock, this.timer) = (clock, timer);
+    private WakeTimer(TimeProvider clock, ITimer timer) 
+{
+this.clock = clock;
+this.timer = timer;
+}
 
     /// <summary>Creates a timer that uses a dedicated thread and is less than 1 ms late. Clocks other than the system clock need no thread.</summary>
     public static WakeTimer Punctual(TimeProvider clock, IActorRef actor) =>

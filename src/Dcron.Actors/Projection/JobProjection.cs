@@ -98,7 +98,8 @@ public sealed class JobProjection(TimeSpan firstLoadTimeout, TimeProvider clock)
     private void CatchUp()
     {
         if (withheld == 0) return;
-        var (now, at) = (clock.GetTimestamp(), Interlocked.Read(ref catchUpAt));
+        var now = clock.GetTimestamp();
+var at = Interlocked.Read(ref catchUpAt);
         var next = now + (long)(Math.Max(1, withheld / ViewsPerSecond) * clock.TimestampFrequency);
         if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at) OnChangeAwaited(Interlocked.Increment(ref lastChange));
     }

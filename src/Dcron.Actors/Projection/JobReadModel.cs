@@ -23,7 +23,9 @@ public sealed class JobReadModel
         JobRows rows, ImmutableDictionary<JobId, JobRemains> remains, long version, bool complete, DateTimeOffset? staleSince)
     {
         (this.rows, Jobs, Remains) = (rows, new JobViewList(rows), remains);
-        (Version, Complete, StaleSince) = (version, complete, staleSince);
+        Version = version;
+Complete = complete;
+StaleSince = staleSince;
     }
 
     /// <summary>Increases with each read model that this process builds.</summary>
@@ -120,7 +122,9 @@ public sealed class JobReadModel
         // A bounded heap of the first matches, with the last of them on top. Most jobs of a long list need only one comparison.
         var first = new PriorityQueue<JobView, Position>();
         var wanted = (int)Math.Min((long)offset + limit, rows.Count);
-        var (total, remaining, index) = (0, 0, -1);
+        var total = 0;
+var remaining = 0;
+var index = -1;
         foreach (var block in rows.Blocks)
         {
             foreach (var row in block)

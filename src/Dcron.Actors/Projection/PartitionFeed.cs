@@ -41,14 +41,16 @@ internal sealed class PartitionFeed(DateTimeOffset since)
             return null;
         }
 
-        (number, Withheld) = (update.Number, update.Withheld);
+        number = update.Number;
+Withheld = update.Withheld;
         Mark = Math.Max(Mark, update.Mark);
         if (!IsComplete) foreach (var job in update.Jobs) notYetReceived.Remove(job.Definition.Name);
         if (!update.Whole) return update.Gone;
 
         LiveAt = now;
         if (IsComplete) return update.Gone;
-        (IsComplete, WasEverComplete) = (true, true);
+        IsComplete = true;
+WasEverComplete = true;
         var gone = notYetReceived;
         notYetReceived = [];
         gone.UnionWith(update.Gone);
@@ -57,7 +59,10 @@ internal sealed class PartitionFeed(DateTimeOffset since)
 
     private void Restart(JobsUpdate update, IActorRef sender, IEnumerable<JobId> known)
     {
-        (source, term, HasGap, IsComplete) = (sender, update.Term, false, false);
+        source = sender;
+term = update.Term;
+HasGap = false;
+IsComplete = false;
         notYetReceived = [.. known];
     }
 }

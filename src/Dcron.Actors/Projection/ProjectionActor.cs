@@ -32,7 +32,9 @@ internal sealed class ProjectionActor : UntypedActor
 
     public ProjectionActor(JobProjection projection, ICanTell scheduler, TimeProvider clock)
     {
-        (this.projection, this.scheduler, this.clock) = (projection, scheduler, clock);
+        this.projection = projection;
+this.scheduler = scheduler;
+this.clock = clock;
         readModel = projection.Current;
         remains = readModel.Remains;
         timer = new WakeTimer(clock, Self);
@@ -54,7 +56,8 @@ internal sealed class ProjectionActor : UntypedActor
         switch (message)
         {
             case JobsUpdate m: HandleUpdate(m); break;
-            case ChangeWanted m when m.Change > awaitedChange: (awaitedChange, renewAt) = (m.Change, default); break;
+            case ChangeWanted m when m.Change > awaitedChange: awaitedChange = m.Change;
+renewAt = default; break;
             case ChangeWanted or Wake: break;
             default: Unhandled(message); return;
         }
@@ -87,7 +90,8 @@ internal sealed class ProjectionActor : UntypedActor
 
     private void UpdateRemains(JobsUpdate update, IEnumerable<JobId> jobs)
     {
-        var (left, unrecorded) = (update.Left.ToLookup(open => open.Id.Job), update.Unrecorded.ToLookup(id => id.Job));
+        var left = update.Left.ToLookup(open => open.Id.Job);
+var unrecorded = update.Unrecorded.ToLookup(id => id.Job);
         foreach (var job in jobs)
         {
             if (left.Contains(job) || unrecorded.Contains(job)) remains = remains.SetItem(job, new JobRemains([.. left[job]], [.. unrecorded[job]]));
@@ -140,7 +144,8 @@ internal sealed class ProjectionActor : UntypedActor
         // Publish less often under load: many changes touch every block, which costs as much as a full rebuild.
         var pause = TimeSpan.FromMilliseconds(Math.Clamp(changed.Count, MinPublishInterval.TotalMilliseconds, MaxPublishInterval.TotalMilliseconds));
         changed.Clear();
-        (publishedMark, publishAt) = (mark, now + pause);
+        publishedMark = mark;
+publishAt = now + pause;
         projection.Publish(readModel, mark);
     }
 

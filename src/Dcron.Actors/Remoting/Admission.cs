@@ -59,7 +59,8 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
 
     private string? WhyInvalidIdentity(NodeProcessId process)
     {
-        var (address, place) = (process.Address, ClusterMembers.AddressOf(process.Address));
+        var address = process.Address;
+var place = ClusterMembers.AddressOf(process.Address);
         if (authorization is not null) return process == authorization.Process ? null : "its identity changed during the connection";
         if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is not a valid node address";
         if (place == ClusterMembers.AddressOf(self)) return "it has the same address as this node";

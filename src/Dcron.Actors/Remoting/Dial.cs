@@ -27,7 +27,8 @@ internal abstract record Dial(string Address)
         try
         {
             var colon = address.LastIndexOf(':');
-            var (host, socket) = (address[..colon].Trim('[', ']'), new Socket(SocketType.Stream, ProtocolType.Tcp));
+            var host = address[..colon].Trim('[', ']');
+var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             opened = socket;
             await socket.ConnectAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), timeout.Token);
             timeout.CancelAfter(HandshakeTimeout);

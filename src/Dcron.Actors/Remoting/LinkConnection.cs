@@ -28,7 +28,8 @@ internal sealed class LinkConnection : IDisposable
 
     public LinkConnection(PeerSocket peer)
     {
-        (Peer, input) = (peer, new BufferedStream(peer.Stream, ReadBufferBytes));
+        Peer = peer;
+input = new BufferedStream(peer.Stream, ReadBufferBytes);
         _ = Task.Run(WriteAsync);
     }
 

@@ -30,7 +30,11 @@ internal sealed class SocketTransport : Transport
     public SocketTransport(ActorSystem system, Config config)
     {
         var setup = system.Settings.Setup.Get<RemotingSetup>().Value;
-        (System, Config, trust, gateway, Clock) = (system, config, setup.Trust, setup.Gateway, setup.Clock);
+        System = system;
+Config = config;
+trust = setup.Trust;
+gateway = setup.Gateway;
+Clock = setup.Clock;
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         connectTimeout = config.GetTimeSpan("connection-timeout");
@@ -111,7 +115,8 @@ internal sealed class SocketTransport : Transport
         {
             try
             {
-                var (socket, taken) = (await listener.AcceptSocketAsync(stop.Token), place);
+                var socket = await listener.AcceptSocketAsync(stop.Token);
+var taken = place;
                 Interlocked.Exchange(ref pendingHandshakes[taken], socket)?.Dispose();
                 _ = trust is null ? HandleInboundAsync(socket, taken) : Task.Run(() => HandleInboundAsync(socket, taken), CancellationToken.None);
             }

@@ -66,7 +66,8 @@ internal static class AnswerLimit
     private static object Fit(JobsListed listed, ILoggingAdapter log)
     {
         var budget = new MessageBudget(MessageSize.MaxBytes);
-        var (jobs, isCut) = (ImmutableArray.CreateBuilder<JobView>(), false);
+        var jobs = ImmutableArray.CreateBuilder<JobView>();
+var isCut = false;
         foreach (var job in listed.Items.Select(job => Fit(job, MessageSize.MaxBytes, log)).OfType<JobView>())
         {
             if (isCut = !budget.TryAdd(MessageSize.Of(job))) break;

@@ -44,7 +44,11 @@ internal sealed class ExecutorLink : UntypedActor
 
     public ExecutorLink(long term, NodeInfo node, ICanTell executor, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
     {
-        (this.term, this.node, this.executor, this.partitions, this.clock) = (term, node, executor, partitions, clock);
+        this.term = term;
+this.node = node;
+this.executor = executor;
+this.partitions = partitions;
+this.clock = clock;
         resendTimer = new WakeTimer(clock, Self);
     }
 
@@ -230,7 +234,10 @@ internal sealed class ExecutorLink : UntypedActor
     private void RouteViaGateway(IActorRef? gateway)
     {
         isLinked = true;
-        if (gateway is not null && !executor.Equals(gateway)) (executor, reachable) = (gateway, false);
+        if (gateway is not null && !executor.Equals(gateway)) {
+executor = gateway;
+reachable = false;
+}
         ReachabilityChanged(gateway is not null);
     }
 

@@ -51,7 +51,8 @@ internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanT
 
     private void Review()
     {
-        var (after, through) = (reviewedAt, clock.Now());
+        var after = reviewedAt;
+var through = clock.Now();
         if (through.HasReached(after + Interval, Interval))
         {
             reviewedAt = through;

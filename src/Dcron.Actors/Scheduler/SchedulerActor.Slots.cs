@@ -18,7 +18,8 @@ internal sealed partial class SchedulerActor
 
     private void SubscribeToLimits()
     {
-        var (self, reloaded) = (Self, ReloadedSettings.For(Context.System).Limits);
+        var self = Self;
+var reloaded = ReloadedSettings.For(Context.System).Limits;
         limits = reloaded.Value ?? limits;
         limitReloads = reloaded.Subscribe(next =>
         {
@@ -30,7 +31,8 @@ internal sealed partial class SchedulerActor
     private void OnLimitsChanged(LimitsChanged changed)
     {
         if (ReferenceEquals(changed.Limits, limits)) return;
-        (limits, grants) = (changed.Limits, null);
+        limits = changed.Limits;
+grants = null;
         TellPartitions(changed);
     }
 

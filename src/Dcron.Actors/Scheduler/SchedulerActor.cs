@@ -49,7 +49,9 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     public SchedulerActor(DcronSettings settings, PartitionOptions options, IReadOnlyList<SchedulerFeature> features, TimeProvider clock)
     {
-        (this.settings, this.options, this.clock) = (settings, options, clock);
+        this.settings = settings;
+this.options = options;
+this.clock = clock;
         this.features = new FeatureRouter(features, StartFeature);
         registry = settings.AcceptsLinks ? null : ExecutorRegistry.Empty;
         dependencies = new DependencyState(state.Parents);
@@ -106,7 +108,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private void BeginTerm(MemberList? table)
     {
-        (isMembershipVerified, membershipTable) = (true, table);
+        isMembershipVerified = true;
+membershipTable = table;
         Stash.UnstashAll();
         BeginTerm();
     }
@@ -146,7 +149,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private IActorRef StartPartition(int index)
     {
         var history = Context.System.ActorSelection($"/user/{ClusterPeers.HistoryName}");
-        var (self, term) = (Self, state.Term);
+        var self = Self;
+var term = state.Term;
         var ofTerm = options with
         {
             Rollback = state.Terms[^1].Rollback,

@@ -26,7 +26,10 @@ internal sealed class SchedulerHeartbeat : UntypedActor
     public SchedulerHeartbeat(long term, string node, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<IReadOnlyList<ICanTell>> watchdogs,
         TimeProvider clock)
     {
-        (this.term, this.node, this.watchdogs, this.clock) = (term, node, watchdogs, clock);
+        this.term = term;
+this.node = node;
+this.watchdogs = watchdogs;
+this.clock = clock;
         targets = [.. partitions, scheduler];
         lastAnswered = new long[targets.Count];
         expected = new ExpectedDue?[targets.Count];

@@ -24,7 +24,10 @@ internal sealed class SchedulerState
 
     public void Recover(SchedulerSnapshot snapshot)
     {
-        (Partitions, Term, Terms, Drains) = (snapshot.Partitions, snapshot.Term, snapshot.Terms, snapshot.Drains);
+        Partitions = snapshot.Partitions;
+Term = snapshot.Term;
+Terms = snapshot.Terms;
+Drains = snapshot.Drains;
         Parents.Recover(snapshot.Follows);
     }
 
@@ -34,7 +37,8 @@ internal sealed class SchedulerState
         switch (entry)
         {
             case ClusterCreated e: Partitions = e.Partitions; return true;
-            case TermBegan e: (Term, Terms) = (e.Term, [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e]); return true;
+            case TermBegan e: Term = e.Term;
+Terms = [.. Terms.TakeLast(SchedulerSnapshot.MaxTerms - 1), e]; return true;
             case Drains e: Drains = e; return true;
             case ParentsNoted e: Parents.Add(e); return true;
             default: return false;

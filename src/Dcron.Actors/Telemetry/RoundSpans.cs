@@ -16,7 +16,8 @@ internal sealed class RoundSpans(ExecutionTraces traces)
     public void Add(in SteadyEnd end)
     {
         if (traces.Sample(end.Attempt.Execution) is not { } sampled) return;
-        var ((finished, ended), open) = (end.ToEvents(), end.ToExecution());
+        var (finished, ended) = end.ToEvents();
+var open = end.ToExecution();
         pending.Add((sampled, finished, open));
         pending.Add((sampled, ended, open));
     }

@@ -33,7 +33,9 @@ internal sealed class WatchdogActor : UntypedActor
     /// <param name="isPublisher">Given the scheduler's node, whether this is the one watchdog that publishes updates.</param>
     public WatchdogActor(TimeProvider clock, Func<string, bool> isPublisher, Action<Update> publish)
     {
-        (this.clock, this.isPublisher, this.publish) = (clock, isPublisher, publish);
+        this.clock = clock;
+this.isPublisher = isPublisher;
+this.publish = publish;
         lastBeatAt = clock.GetTimestamp();
         var self = Self;
         everySecond = clock.CreateTimer(_ => self.Tell(CheckTick.Instance, ActorRefs.NoSender), null, Second, Second);
@@ -61,7 +63,9 @@ internal sealed class WatchdogActor : UntypedActor
         if (alarmedAt is not null)
             log.Info(
                 "The scheduler is responding again on node {0} (term {1}) after {2:0} s.", beat.Node, beat.Term, clock.GetElapsedTime(lastBeatAt).TotalSeconds);
-        (lastBeatAt, last, alarmedAt) = (clock.GetTimestamp(), beat, null);
+        lastBeatAt = clock.GetTimestamp();
+last = beat;
+alarmedAt = null;
         meters.UpdateGauges(TimeSpan.Zero, beat.Silent.Length);
         if (beat.Silent.Except(silentParts).ToList() is { Count: > 0 } news) ReportStalledParts(beat, news);
         silentParts = beat.Silent;

@@ -121,7 +121,8 @@ internal static partial class WireMapper
         {
             case Report.Started started: proto.Started = Millis(started.At); break;
             case Report.Finished finished: proto.Finished = finished.Result.ToProto(); break;
-            case Report.Disarmed disarmed: (proto.Disarmed, proto.Revocation) = (new(), disarmed.Revocation); break;
+            case Report.Disarmed disarmed: proto.Disarmed = new();
+proto.Revocation = disarmed.Revocation; break;
             case Report.DisarmRefused: proto.DisarmRefused = new(); break;
             default: throw UnknownKindError("Report", report.GetType().Name);
         }

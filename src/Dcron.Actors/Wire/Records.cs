@@ -175,7 +175,8 @@ internal static partial class WireMapper
 
     public static ChartRead ToCore(this Proto.ChartRead read)
     {
-        var (from, step) = (Instant(read.FromAt), Duration(read.Step));
+        var from = Instant(read.FromAt);
+var step = Duration(read.Step);
         return new ChartRead(new HistoryChart(step, [.. read.Steps.Select((s, i) => ToCore(s, from + (step * i)))]));
     }
 

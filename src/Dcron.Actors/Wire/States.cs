@@ -123,7 +123,8 @@ internal static partial class WireMapper
     {
         var definition = state.Definition.ToCore();
         var job = definition.Name;
-        var (last, recent) = (state.Last.Read(o => o.ToCore(job)), new RecentOutcomes(state.Ended));
+        var last = state.Last.Read(o => o.ToCore(job));
+var recent = new RecentOutcomes(state.Ended);
         return new JobState
         {
             Definition = definition,
@@ -183,7 +184,8 @@ internal static partial class WireMapper
 
     public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job)
     {
-        var (last, recent) = (record.Last.Read(o => o.ToCore(job)), new RecentOutcomes(record.Ended));
+        var last = record.Last.Read(o => o.ToCore(job));
+var recent = new RecentOutcomes(record.Ended);
         return new(record.Tally.ToCore(), last, recent) { ConsecutiveFailures = ReadFailures(record.ConsecutiveFailures, last, recent) };
     }
 

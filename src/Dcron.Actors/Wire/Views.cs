@@ -51,7 +51,8 @@ internal static partial class WireMapper
     {
         var definition = view.Definition.ToCore();
         var job = definition.Name;
-        var (last, recent) = (view.Last.Read(o => o.ToCore(job)), new RecentOutcomes(view.Recent));
+        var last = view.Last.Read(o => o.ToCore(job));
+var recent = new RecentOutcomes(view.Recent);
         return new JobView(
             definition,
             view.Revision,

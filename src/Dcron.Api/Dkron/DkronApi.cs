@@ -99,7 +99,8 @@ public static class DkronApi
 
     private static async Task<IResult> GetDebugVarsAsync(HttpContext http, DkronJobs jobs, DkronSettings settings, IDcronClient client)
     {
-        var (entries, isActiveScheduler) = (0, false);
+        var entries = 0;
+var isActiveScheduler = false;
         try
         {
             isActiveScheduler = (await client.ShowClusterAsync(http.RequestAborted)).SchedulerNode == settings.NodeName;

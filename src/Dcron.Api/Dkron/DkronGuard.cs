@@ -10,7 +10,8 @@ internal sealed class DkronGuard(ApiSettings api, DkronSettings settings)
 
     public Task InvokeAsync(HttpContext http, RequestDelegate next)
     {
-        var (request, response) = (http.Request, http.Response);
+        var request = http.Request;
+var response = http.Response;
         if (hosts.ValidateHost(request.Host) is { } foreign) return DkronReply.Text(StatusCodes.Status403Forbidden, foreign.Detail).ExecuteAsync(http);
 
         var origins = request.Headers.Origin;

@@ -30,7 +30,8 @@ internal static class DkronJobsApi
 
     private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)
     {
-        var (query, views) = (http.Request.Query, await jobs.ListViewsAsync(http.RequestAborted));
+        var query = http.Request.Query;
+var views = await jobs.ListViewsAsync(http.RequestAborted);
         var (page, total) = DkronListQuery.IsUnfilteredInNameOrder(query)
             ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.ToDkronJob), views.Count)
             : DkronListQuery.Apply(views.Select(jobs.ToDkronJob), query);

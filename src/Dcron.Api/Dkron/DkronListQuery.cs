@@ -55,7 +55,9 @@ internal static class DkronListQuery
         foreach (var (key, values) in query)
             if (MetadataName(key) is { } name && (job.Metadata?.GetValueOrDefault(name) is not { } value || value != values[0])) return false;
 
-        var (q, status, disabled) = (GetText(query, "q"), GetText(query, "status"), GetText(query, "disabled"));
+        var q = GetText(query, "q");
+var status = GetText(query, "status");
+var disabled = GetText(query, "disabled");
         if (q.Length > 0 && !job.Name.Contains(q, StringComparison.Ordinal) && !job.DisplayName.Contains(q, StringComparison.Ordinal)) return false;
         if (status.Length > 0 && job.Status != (status == "untriggered" ? "" : status)) return false;
         return disabled.Length == 0 || disabled == (job.Disabled ? "true" : "false");

@@ -18,7 +18,12 @@ internal sealed class DkronReply : IResult
     private readonly Action<Utf8JsonWriter>? json;
     private readonly string? text;
 
-    private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text) => (this.status, this.json, this.text) = (status, json, text);
+    private DkronReply(int status, Action<Utf8JsonWriter>? json, string? text) 
+{
+this.status = status;
+this.json = json;
+this.text = text;
+}
 
     /// <summary>The item count before paging, for <c>X-Total-Count</c>. Null omits the header.</summary>
     public int? Total { get; init; }

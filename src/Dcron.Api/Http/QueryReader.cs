@@ -16,7 +16,8 @@ internal sealed class QueryReader
     /// <param name="repeatable">Additional known parameters, which may be repeated.</param>
     public QueryReader(HttpRequest request, IReadOnlyCollection<string> repeatable, params string[] known)
     {
-        (http, query) = (request.HttpContext, request.Query);
+        http = request.HttpContext;
+query = request.Query;
         known = [.. repeatable, .. known];
         foreach (var (name, values) in query)
         {

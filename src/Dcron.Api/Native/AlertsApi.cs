@@ -38,7 +38,9 @@ internal static class AlertsApi
     private static async Task<IResult> ListAsync(HttpContext http, AlertService service)
     {
         var query = new QueryReader(http.Request, "job", "limit", "cursor");
-        var (job, position, limit) = (query.GetJobId("job"), query.GetCursorPosition(CursorScope), query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        var job = query.GetJobId("job");
+var position = query.GetCursorPosition(CursorScope);
+var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         if (query.Refusal is { } refusal) return refusal;
         var shown = await service.ShowAsync(job, position, limit, http.RequestAborted);
         var next = shown.More ? Cursor.Write(CursorScope, shown.Alerts[^1].Id) : null;
@@ -64,7 +66,8 @@ internal static class AlertsApi
     private static async Task<IResult> TestAsync(HttpContext http, AlertService service, IDcronClient client)
     {
         var query = new QueryReader(http.Request, "channel", "job");
-        var (channel, name) = (query.GetText("channel") ?? "", query.GetJobId("job"));
+        var channel = query.GetText("channel") ?? "";
+var name = query.GetJobId("job");
         if (query.Refusal is { } refusal) return refusal;
         var job = name is null ? null : await client.FindJobAsync(name.Value, http.RequestAborted);
         if (name is { } missing && job is null) return ApiProblem.NotFound(missing);

@@ -42,7 +42,8 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
     /// <summary>Returns a problem for an error that routing reported with only a status code.</summary>
     private static ApiProblem? ProblemForEmptyResponse(HttpContext http)
     {
-        var (request, response) = (http.Request, http.Response);
+        var request = http.Request;
+var response = http.Response;
         if (response.HasStarted || response.ContentType is not null) return null;
         return response.StatusCode switch
         {

@@ -54,14 +54,16 @@ internal static class AuditApi
     private static async Task<IResult> ListAsync(HttpContext http, AuditReader audit)
     {
         var (query, wanted) = ReadFilters(http, "limit", "cursor");
-        var (position, limit) = (query.GetCursorPosition(CursorScope), query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        var position = query.GetCursorPosition(CursorScope);
+var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         return Validate(query, audit) ?? ToListResponse(http, await audit.ListAsync(wanted, position, limit, http.RequestAborted));
     }
 
     private static async Task<IResult> ListForJobAsync(HttpContext http, string name, AuditReader audit, IDcronClient client)
     {
         var query = new QueryReader(http.Request, "limit", "cursor");
-        var (position, limit) = (query.GetCursorPosition(CursorScope), query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        var position = query.GetCursorPosition(CursorScope);
+var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         if ((PathNames.Validate(name, out JobId job) ?? Validate(query, audit)) is { } refusal) return refusal;
         if (await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
         return ToListResponse(http, await audit.ListForJobAsync(job, position, limit, http.RequestAborted));
@@ -74,7 +76,8 @@ internal static class AuditApi
         if (Validate(query, audit) is { } refusal) return refusal;
 
         // Read the first page before responding, so that a store outage returns an error instead of an empty file.
-        var (cancel, csv) = (http.RequestAborted, format == "csv");
+        var cancel = http.RequestAborted;
+var csv = format == "csv";
         var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
         return Results.Stream(WriteAsync, csv ? CsvType + "; charset=utf-8" : JobsBulkApi.NdjsonType, "audit." + format);
 

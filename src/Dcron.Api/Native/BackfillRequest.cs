@@ -22,7 +22,8 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
             if (problems.Count == MaxProblems) break;
         }
 
-        var (from, to) = (ReadTime(members, "from", problems), ReadTime(members, "to", problems));
+        var from = ReadTime(members, "from", problems);
+var to = ReadTime(members, "to", problems);
         if (problems.Count == 0 && from > to) problems.Add(new Problem("from", "must not be after 'to'"));
         return new BackfillRequest(from, to, ReadMaxParallel(members, problems), ReadDryRun(members, problems), problems);
     }

@@ -42,7 +42,8 @@ internal static class BackupsApi
 
     private static async Task<IResult> RestoreAsync(HttpContext http, BackupService backups)
     {
-        var (query, cancel) = (new QueryReader(http.Request, "catchUp", "paused", "dryRun"), http.RequestAborted);
+        var query = new QueryReader(http.Request, "catchUp", "paused", "dryRun");
+var cancel = http.RequestAborted;
         var request = new RestoreRequest(query.GetFlag("catchUp"), query.GetFlag("paused"), query.GetFlag("dryRun"));
         if ((query.Refusal ?? JsonBody.ValidateContentType(http.Request, or: null)) is { } refusal) return refusal;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;

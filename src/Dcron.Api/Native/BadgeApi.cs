@@ -40,7 +40,8 @@ internal static class BadgeApi
 
     private static async Task<IResult> DrawStatusAsync(JobLabel? label, Caller caller, CallerViews sights, HealthReader reader, CancellationToken cancel)
     {
-        var (view, findings) = (sights.GetView(caller), (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null));
+        var view = sights.GetView(caller);
+var findings = (await reader.ReadAsync(caller, cancel)).GetNonJobProblems(isLabelView: label is not null);
         if (findings is [{ Severity: Severity.Critical } first, ..])
         {
             var isUnresponsive = findings.Any(one => one.Code == "no-response");
@@ -72,7 +73,9 @@ internal static class BadgeApi
     private static IResult Draw(JobLabel? label, string state, string colour)
     {
         var name = XmlText.ReplaceInvalid(Excerpt.Shorten(OutputLines.StripControlSequences(label?.ToString() ?? "jobs")));
-        var (left, right, text) = (EstimateWidth(name), EstimateWidth(state), WebUtility.HtmlEncode(name));
+        var left = EstimateWidth(name);
+var right = EstimateWidth(state);
+var text = WebUtility.HtmlEncode(name);
         return Results.Text(
             $"""
             <svg xmlns="http://www.w3.org/2000/svg" width="{left + right}" height="20" role="img"><title>{text}: {state}</title>

@@ -49,7 +49,8 @@ internal static class ChangesApi
 
     private static async Task<IResult> ApplyAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
-        var (query, cancel) = (new QueryReader(http.Request, "dryRun"), http.RequestAborted);
+        var query = new QueryReader(http.Request, "dryRun");
+var cancel = http.RequestAborted;
         var dryRun = query.GetFlag("dryRun");
         if (query.Refusal is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);

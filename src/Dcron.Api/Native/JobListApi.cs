@@ -38,7 +38,8 @@ internal static class JobListApi
     {
         var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort");
         var limit = query.GetNumber("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        var (wanted, onlyBlocked) = (ReadJobQuery(query), query.GetFlag("blocked"));
+        var wanted = ReadJobQuery(query);
+var onlyBlocked = query.GetFlag("blocked");
         // A cursor is valid only for the sort order that produced it.
         var list = wanted is { Sort: JobSort.Name, Descending: false } ? CursorScope : $"{CursorScope} {wanted.Sort} {wanted.Descending}";
         var after = query.GetCursorPosition(list) is { } place ? ParsePosition(place) : null;

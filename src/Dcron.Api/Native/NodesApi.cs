@@ -61,7 +61,8 @@ internal static class NodesApi
     private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)
     {
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "by");
-        var (wanted, by) = (ReadNodeQuery(query, http.Request), query.GetRequiredText("by", "dc"));
+        var wanted = ReadNodeQuery(query, http.Request);
+var by = query.GetRequiredText("by", "dc");
         if (query.Refusal is { } refusal) return refusal;
         var found = wanted.Select(await client.ListNodesAsync(http.RequestAborted));
         return JsonReply.List(NodeGroup.GroupByTag(by, found).Select(group => group.ToResponse()));

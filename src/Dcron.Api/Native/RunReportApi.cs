@@ -59,7 +59,9 @@ internal static class RunReportApi
         IAlertClient alerts)
     {
         var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
-        var (label, format, name) = (ReadLabel(query), query.GetChoice("format", Formats), query.GetText("timezone") ?? "UTC");
+        var label = ReadLabel(query);
+var format = query.GetChoice("format", Formats);
+var name = query.GetText("timezone") ?? "UTC";
         var zone = name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+') ? TimeZones.Find(name) : null;
         if (zone is null) query.AddError("timezone", $"must be an IANA time zone, not '{Excerpt.Shorten(name)}'", "Europe/Berlin");
         if (!RunReportWindow.TryParse(query.GetText("when") ?? "", clock.GetUtcNow(), zone ?? TimeZoneInfo.Utc, out var window, out var problem))
@@ -94,7 +96,8 @@ internal static class RunReportApi
     {
         try
         {
-            var (asked, found) = (body.Deserialize<RerunRequest>(Strict), new List<ExecutionId>());
+            var asked = body.Deserialize<RerunRequest>(Strict);
+var found = new List<ExecutionId>();
             if (asked?.DueTimes?.Length is not (> 0 and <= RunReportGroup.MaxReruns))
                 problems.Add(new Problem("dueTimes", $"must list 1 to {RunReportGroup.MaxReruns} due times", $"[\"{ExampleDueTime}\"]"));
             foreach (var (i, text) in (asked?.DueTimes ?? []).Take(RunReportGroup.MaxReruns).Index())

@@ -46,7 +46,8 @@ internal static class SilencesApi
     {
         if (QueryReader.ValidateNoParameters(http.Request) is { } refusal) return refusal;
         var (note, body) = await NoteBody.ReadAsync(http.Request, acknowledges ? ["job", "node", "reason", "by"] : ["job", "node"]);
-        var (job, node) = (body["job"], body["node"]);
+        var job = body["job"];
+var node = body["node"];
         if (job is null == node is null) throw RefusalException.Invalid(new Problem("job", "or node is required, but not both", "backup"));
         var alerts = await service.AcknowledgeAsync(job ?? node!, isNode: job is null, acknowledges ? note : null, http.RequestAborted);
         return JsonReply.List(alerts.Select(alert => alert.ToResponse()));

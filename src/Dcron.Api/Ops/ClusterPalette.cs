@@ -39,7 +39,8 @@ internal static class ClusterPalette
     {
         yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) is the active scheduler in term {cluster.Term}, "
             + $"since {Instants.Text(cluster.Since)}";
-        var (up, writing) = (cluster.Members.Count(m => m.Status == "up"), cluster.Partitions - cluster.PartitionsDown);
+        var up = cluster.Members.Count(m => m.Status == "up");
+var writing = cluster.Partitions - cluster.PartitionsDown;
         yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
         foreach (var stall in cluster.Stalls ?? []) yield return stall.Summary;
         foreach (var pause in cluster.Pauses) yield return $"paused: {pause.ScopeDescription}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}";

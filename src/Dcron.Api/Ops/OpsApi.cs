@@ -30,7 +30,8 @@ internal static class OpsApi
     /// <summary>Creates the console with all command palettes.</summary>
     public static OpsConsole CreateConsole(IServiceProvider services)
     {
-        var (client, nodes) = (services.GetRequiredService<IDcronClient>(), services.GetRequiredService<NodeService>());
+        var client = services.GetRequiredService<IDcronClient>();
+var nodes = services.GetRequiredService<NodeService>();
         return new OpsConsole(
         [
             ClusterPalette.Create(client, nodes, services.GetRequiredService<UpdateRing>()),

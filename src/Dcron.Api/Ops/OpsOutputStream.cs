@@ -11,7 +11,8 @@ internal sealed class OpsOutputStream : IResult
 
     private OpsOutputStream(OpsCommand command, OpsValues values, CancellationTokenSource ended)
     {
-        (this.ended, isEndless) = (ended, command.IsEndless);
+        this.ended = ended;
+isEndless = command.IsEndless;
         lines = command.Run(values, ended.Token).GetAsyncEnumerator(ended.Token);
     }
 

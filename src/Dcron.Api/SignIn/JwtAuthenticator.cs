@@ -36,7 +36,8 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
         if (WhyNotNow(jwt) is { } lifetimeError) return AuthenticationResult.Refused(lifetimeError);
 
         var claims = ClaimSet.FromPayload(jwt.EncodedPayload);
-        var (name, groups) = (claims.GetFirstValue("sub", "client_id"), claims.GetValues(settings.RoleClaim));
+        var name = claims.GetFirstValue("sub", "client_id");
+var groups = claims.GetValues(settings.RoleClaim);
         if (name.Length == 0) return AuthenticationResult.Refused("The JWT has no subject. Configure the identity provider to include the 'sub' claim.");
         return settings.Roles.FindGrants(groups) is [var grant, ..]
             ? AuthenticationResult.Success(grant.ToCaller(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = AsUtc(jwt.ValidTo) })
@@ -58,7 +59,9 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     private string? WhyNotNow(JsonWebToken jwt)
     {
-        var (now, issued, end) = (clock.GetUtcNow(), AsUtc(jwt.IssuedAt), AsUtc(jwt.ValidTo));
+        var now = clock.GetUtcNow();
+var issued = AsUtc(jwt.IssuedAt);
+var end = AsUtc(jwt.ValidTo);
         var start = jwt.ValidFrom > jwt.IssuedAt ? AsUtc(jwt.ValidFrom) : issued;
         if (end == default || issued == default) return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
         if (end <= now) return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";

@@ -43,20 +43,31 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
 
     public void Configure(OpenIdConnectOptions options)
     {
-        (options.ClientId, options.ClientSecret) = (settings.ClientId, settings.ClientSecret.Length > 0 ? settings.ClientSecret : null);
-        (options.ConfigurationManager, options.Backchannel, options.TimeProvider) = (provider.Discovery, provider.Http, clock);
+        options.ClientId = settings.ClientId;
+options.ClientSecret = settings.ClientSecret.Length > 0 ? settings.ClientSecret : null;
+        options.ConfigurationManager = provider.Discovery;
+options.Backchannel = provider.Http;
+options.TimeProvider = clock;
         options.TokenHandler = new KeyRefreshingTokenHandler(provider.Discovery);
         // A form_post response would be a cross-site POST, which browsers send without our cookies.
-        (options.ResponseType, options.ResponseMode, options.UsePkce) = (OpenIdConnectResponseType.Code, OpenIdConnectResponseMode.Query, true);
-        (options.CallbackPath, options.RemoteAuthenticationTimeout, options.ProtocolValidator.NonceLifetime) = (CallbackPath, SignInTimeout, SignInTimeout);
-        (options.GetClaimsFromUserInfoEndpoint, options.DisableTelemetry) = (true, true);
+        options.ResponseType = OpenIdConnectResponseType.Code;
+options.ResponseMode = OpenIdConnectResponseMode.Query;
+options.UsePkce = true;
+        options.CallbackPath = CallbackPath;
+options.RemoteAuthenticationTimeout = SignInTimeout;
+options.ProtocolValidator.NonceLifetime = SignInTimeout;
+        options.GetClaimsFromUserInfoEndpoint = true;
+options.DisableTelemetry = true;
         // Otherwise any anonymous request would make this node call the provider.
         options.PushedAuthorizationBehavior = PushedAuthorizationBehavior.Disable;
         options.DataProtectionProvider = new ClusterProtector(() => sessions.SharedKey);
         options.Scope.Clear();
         foreach (var scope in settings.Scopes.Prepend(OpenIdConnectScope.OpenId)) options.Scope.Add(scope);
         foreach (var cookie in new[] { options.NonceCookie, options.CorrelationCookie })
-            (cookie.SameSite, cookie.SecurePolicy) = (SameSiteMode.Lax, site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest);
+            {
+cookie.SameSite = SameSiteMode.Lax;
+cookie.SecurePolicy = site.IsBehindHttps ? CookieSecurePolicy.Always : CookieSecurePolicy.SameAsRequest;
+}
         options.Events = new OpenIdConnectEvents
         {
             OnRedirectToIdentityProvider = sent =>
@@ -75,7 +86,8 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     {
         ticket.HandleResponse();
         var claims = ticket.HttpContext.Features.Get<ClaimSet>()!;
-        var (name, groups) = (claims.GetFirstValue(settings.NameClaim, "email", "sub"), claims.GetValues(settings.RoleClaim));
+        var name = claims.GetFirstValue(settings.NameClaim, "email", "sub");
+var groups = claims.GetValues(settings.RoleClaim);
         var grants = settings.Roles.FindGrants(groups);
         if (grants.FirstOrDefault(grant => grant.Group == ticket.Properties?.GetString(GroupItem)) is { } chosen) grants = [chosen];
         var roles = grants.Select(grant => (grant.Group, grant.ToCaller(CallerKind.Person, name, $"{claims.GetFirstValue("iss")} {claims.GetFirstValue("sub")}")));

@@ -11,7 +11,8 @@ public sealed class OidcProvider : IDisposable
 
     public OidcProvider(Uri issuer, TimeProvider clock, ILogger<OidcProvider> log)
     {
-        (this.issuer, this.log) = (issuer, log);
+        this.issuer = issuer;
+this.log = log;
         var handler = new SocketsHttpHandler { UseProxy = !issuer.IsLoopback, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
         Http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");

@@ -45,7 +45,12 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
 
     public DateTimeOffset Now => clock.GetUtcNow();
 
-    public void SetCaller(Caller? caller, string from, string door) => (Caller, RemoteAddress, Interface) = (caller, from, door);
+    public void SetCaller(Caller? caller, string from, string door) 
+{
+Caller = caller;
+RemoteAddress = from;
+Interface = door;
+}
 
     public bool May(Right right) => Caller?.HasRight(right) == true && !AreCredentialsInvalid();
 

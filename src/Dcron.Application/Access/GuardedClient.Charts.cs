@@ -28,7 +28,8 @@ public sealed partial class GuardedClient
     // Runs that were due no later than the job's creation are either its own backfills or belong to an earlier job with the same name. Each must be checked individually.
     private async Task<HistoryChart> ChartOwnRunsAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobView job, CancellationToken cancel)
     {
-        var (name, created) = (job.Definition.Name, DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds()));
+        var name = job.Definition.Name;
+var created = DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds());
         var chart = await unguarded.ChartAsync(from, to, step, name, cancel);
         if (!chart.Steps.Any(one => one.From <= created && one.Total > 0)) return chart;
 

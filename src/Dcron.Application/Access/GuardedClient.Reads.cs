@@ -33,13 +33,15 @@ public sealed partial class GuardedClient
     public async Task<QueueShown> ShowQueueAsync(int limit, CancellationToken cancel)
     {
         if (!AuthorizedReader.IsLimitedToLabels) return await unguarded.ShowQueueAsync(limit, cancel);
-        var (queue, seen) = (await unguarded.ShowQueueAsync(FilteredPageSize, cancel), await jobs.FreshAsync(cancel));
+        var queue = await unguarded.ShowQueueAsync(FilteredPageSize, cancel);
+var seen = await jobs.FreshAsync(cancel);
         return queue with { Waiting = [.. queue.Waiting.Where(one => seen.Includes(one.Execution)).Take(limit)] };
     }
 
     public async Task<NodeAttempts?> ShowAttemptsAsync(string node, CancellationToken cancel)
     {
-        var (caller, attempts) = (AuthorizedReader, await unguarded.ShowAttemptsAsync(node, cancel));
+        var caller = AuthorizedReader;
+var attempts = await unguarded.ShowAttemptsAsync(node, cancel);
         if (attempts is null || !caller.IsLimitedToLabels) return attempts;
         var seen = jobs.Current;
         return attempts with { Items = [.. attempts.Items.Where(one => seen.Includes(one.Id.Execution))] };
@@ -54,7 +56,8 @@ public sealed partial class GuardedClient
 
     public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
     {
-        var (caller, cluster) = (AuthorizedReader, await unguarded.ShowClusterAsync(cancel));
+        var caller = AuthorizedReader;
+var cluster = await unguarded.ShowClusterAsync(cancel);
         if (!caller.IsLimitedToLabels) return cluster;
         cluster = cluster with { Members = caller.FilterVisible(cluster.Members) };
         if (cluster.Stalls is not { IsEmpty: false } stalls) return cluster;
@@ -83,7 +86,8 @@ public sealed partial class GuardedClient
         JobId? after, int limit, CancellationToken cancel)
         where T : class
     {
-        var (caller, found) = (AuthorizedReader, new List<T>());
+        var caller = AuthorizedReader;
+var found = new List<T>();
         while (true)
         {
             var page = await list(after, caller.IsLimitedToLabels ? FilteredPageSize : limit, cancel);

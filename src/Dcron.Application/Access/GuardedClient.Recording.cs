@@ -21,7 +21,8 @@ public sealed partial class GuardedClient
     {
         Func<Task<JobReply>> send = () => unguarded.SendAsync(command, cancel);
         if (recorder is null || command is not (JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume)) return await send();
-        var (present, isRead) = (known, true);
+        var present = known;
+var isRead = true;
         try
         {
             if (command is not JobCommand.Put { Expected.Revision: 0 }) present ??= await unguarded.FindJobAsync(command.Job, cancel);

@@ -21,7 +21,8 @@ public sealed partial class GuardedClient
 
     public async Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
     {
-        var (caller, page) = (AuthorizedReader, await unguarded.ListExecutionsAsync(job, cursor, limit, cancel));
+        var caller = AuthorizedReader;
+var page = await unguarded.ListExecutionsAsync(job, cursor, limit, cancel);
         var view = caller.IsLimitedToLabels ? await FindJobAsync(job, cancel) : null;
         if (caller.IsLimitedToLabels && view is null) return new Page<ExecutionView>([], null);
         return page with { Items = [.. page.Items.Select(run => caller.FilterVisible(run, view)).OfType<ExecutionView>()] };
@@ -29,7 +30,8 @@ public sealed partial class GuardedClient
 
     public async Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
     {
-        var (caller, found) = (AuthorizedReader, new List<ExecutionView>());
+        var caller = AuthorizedReader;
+var found = new List<ExecutionView>();
         if (query.Job is { } job && !await MaySeeAsync(job, cancel)) return new Page<ExecutionView>([], null);
         var seen = caller.IsLimitedToLabels ? await jobs.FreshAsync(cancel) : null;
         for (var pages = 1; ; pages++)
@@ -57,7 +59,8 @@ public sealed partial class GuardedClient
     {
         if (!AuthorizedReader.IsLimitedToLabels) return await unguarded.SummarizeAsync(after, through, cancel);
         if (await unguarded.SummarizeAsync(after, through, cancel) is not { } all) return null;
-        var (caller, seen) = (AuthorizedReader, await jobs.FreshAsync(cancel));
+        var caller = AuthorizedReader;
+var seen = await jobs.FreshAsync(cancel);
         return [.. all.Select(summary => caller.FilterVisible(summary, seen.Find(summary.Job))).OfType<JobSummary>()];
     }
 

@@ -27,7 +27,8 @@ public sealed partial class GuardedClient(
     /// <param name="action">The audit log action, such as <c>job.run</c>.</param>
     public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
     {
-        var (caller, found) = (AuthorizedReader, await FindUnfilteredJobAsync(job, cancel));
+        var caller = AuthorizedReader;
+var found = await FindUnfilteredJobAsync(job, cancel);
         if (found is null ? await HasOnlyTrashOutsideScopeAsync(caller, job, cancel) : !caller.CanAccess(found.Definition))
             AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
         return caller.FilterVisible(found);
@@ -35,7 +36,8 @@ public sealed partial class GuardedClient(
 
     public async Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
-        var (right, change) = (RequiredRights.For(command), new Change(GetAuditAction(command), $"job/{command.Job}", command));
+        var right = RequiredRights.For(command);
+var change = new Change(GetAuditAction(command), $"job/{command.Job}", command);
         var caller = access.Demand(right, change);
         if (command is JobCommand.Put { Definition: var job })
         {
@@ -97,7 +99,8 @@ public sealed partial class GuardedClient(
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
     {
         var id = PauseRule.GetId(pause.Label);
-        var (right, change) = (RequiredRights.ForPause(id), new Change("pause.set", $"pause/{id}", pause));
+        var right = RequiredRights.ForPause(id);
+var change = new Change("pause.set", $"pause/{id}", pause);
         var caller = await AuthorizePauseAsync(change, id, pause.Label, cancel);
         var signed = pause with
         {

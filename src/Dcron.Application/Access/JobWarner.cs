@@ -43,14 +43,16 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     /// <param name="exists">Overrides whether a job exists. If it is null or returns null, the read model decides.</param>
     public async Task<Func<Target, Schedule, ImmutableArray<string>>> CreateTargetCheckAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
     {
-        var (known, readModel) = (await GetCachedNodesAsync(cancel), all.Current);
+        var known = await GetCachedNodesAsync(cancel);
+var readModel = all.Current;
         return (target, schedule) => JobWarnings.Collect(target, schedule, known, parent => exists?.Invoke(parent) ?? readModel.Find(parent) is not null);
     }
 
     /// <summary>Returns a function that computes all warnings of a stored job. Call it once per list.</summary>
     public async Task<Func<JobView, ImmutableArray<string>>> CreateStoredJobCheckAsync(CancellationToken cancel)
     {
-        var (warn, known) = (await CreateTargetCheckAsync(cancel), await GetCachedNodesAsync(cancel));
+        var warn = await CreateTargetCheckAsync(cancel);
+var known = await GetCachedNodesAsync(cancel);
         var availability = new NodeAvailability(known, clock.GetUtcNow());
         return view =>
         {
@@ -89,7 +91,8 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
 
     private async Task<ImmutableArray<NodeView>> GetCachedNodesAsync(CancellationToken cancel)
     {
-        var (before, now) = (nodes, clock.GetUtcNow());
+        var before = nodes;
+var now = clock.GetUtcNow();
         if (now - before.At < NodeCacheLifetime && now >= before.At) return before.All;
         try
         {

@@ -15,7 +15,8 @@ internal sealed class SignInWatch : IDisposable
 
     public SignInWatch(Func<bool> hasEnded, TokenCopy tokens, TimeProvider clock)
     {
-        (this.hasEnded, this.tokens) = (hasEnded, tokens);
+        this.hasEnded = hasEnded;
+this.tokens = tokens;
         tokens.Changed += CancelIfEnded;
         timer = clock.CreateTimer(_ => CancelIfEnded(this, EventArgs.Empty), null, TimeSpan.Zero, PollInterval);
     }

@@ -40,7 +40,8 @@ public sealed class AlertService(CallerContext access, IAlertClient alertClient,
         };
         var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Shorten(channel)}");
         var made = await access.ChangeAsync(Right.Administer, change, () => alertClient.AskAsync(test, cancel), cancel);
-        var (tests, since) = (made.Deliveries, clock.GetTimestamp());
+        var tests = made.Deliveries;
+var since = clock.GetTimestamp();
         while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestTimeout)
         {
             await Task.Delay(PollInterval, clock, cancel);

@@ -15,7 +15,8 @@ internal static class AuditDocuments
 {
     public static AuditEntry WithJob(AuditEntry entry, JobView? job, JobCommand? command)
     {
-        var (before, after) = (job?.Definition, (command as JobCommand.Put)?.Definition);
+        var before = job?.Definition;
+var after = (command as JobCommand.Put)?.Definition;
         entry = entry with { RevisionBefore = job?.Revision, Labels = (before ?? after)?.Labels ?? entry.Labels };
         if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = ToMaskedJson(before), After = ToMaskedJson(after) };
         if (before is null || after is null) return entry;

@@ -15,7 +15,8 @@ public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
     public static CalendarImport Read(byte[] file, int years, TimeProvider clock)
     {
         var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
-        var (from, to) = (new DateOnly(today.Year, 1, 1), today.AddYears(years));
+        var from = new DateOnly(today.Year, 1, 1);
+var to = today.AddYears(years);
         try
         {
             var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem) ?? throw RefusalException.Invalid(problem!);

@@ -62,7 +62,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
     {
         var began = clock.GetTimestamp();
         var days = ImmutableSortedSet.CreateBuilder<DateOnly>();
-        var (cancelled, occurrences) = (0, 0);
+        var cancelled = 0;
+var occurrences = 0;
         problem = null;
         // Events with the same UID form one series, because some override single occurrences of another.
         foreach (var series in calendars.SelectMany(calendar => calendar.Events).GroupBy(e => e.Uid))

@@ -13,8 +13,10 @@ internal static class IcalFile
     /// <exception cref="IcalException">The file is invalid. The exception names the first invalid line.</exception>
     public static List<IcalEvent> Read(string text)
     {
-        var (events, open) = (new List<IcalEvent>(), new Stack<IcalLine>());
-        var (components, dateLines) = (0, 0);
+        var events = new List<IcalEvent>();
+var open = new Stack<IcalLine>();
+        var components = 0;
+var dateLines = 0;
         string? zone = null;
         foreach (var line in IcalLine.ReadAll(text))
         {

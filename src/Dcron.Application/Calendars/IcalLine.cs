@@ -41,7 +41,8 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     private static IEnumerable<(string Line, int Number)> Unfold(string text)
     {
         string? line = null;
-        var (start, number) = (1, 0);
+        var start = 1;
+var number = 0;
         foreach (var part in text.ReplaceLineEndings("\n").Split('\n'))
         {
             number++;
@@ -52,7 +53,8 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
             }
 
             if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
-            (line, start) = (part, number);
+            line = part;
+start = number;
         }
 
         if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);

@@ -41,7 +41,8 @@ internal sealed class BulkRunner
     private async ValueTask EnqueueAsync(Func<Task> put, int weight)
     {
         batch.Add((put, weight));
-        (unsentWeight, outstandingWeight) = (unsentWeight + weight, outstandingWeight + weight);
+        unsentWeight = unsentWeight + weight;
+outstandingWeight = outstandingWeight + weight;
         if (unsentWeight >= BatchWeight) Flush();
         while (outstandingWeight >= 2 * BatchWeight)
         {

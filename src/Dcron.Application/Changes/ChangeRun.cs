@@ -23,7 +23,8 @@ public sealed class ChangeRun
     /// <param name="phaseOf">A step waits for all earlier steps if its phase differs from the previous step's.</param>
     internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> execute, Func<int, int> phaseOf, int maxInFlight = MaxInFlight)
     {
-        (this.nameOf, results) = (nameOf, new StepResult?[count]);
+        this.nameOf = nameOf;
+results = new StepResult?[count];
         Completion = Task.Run(async () =>
         {
             for (int from = 0, to = 1; from < count; to++)

@@ -104,7 +104,8 @@ public sealed class ChangeService(
 
     private async Task<T> ComputeForecastAsync<T>(Func<ForecastInput, IReadOnlyList<JobView>, T> compute, CancellationToken cancel)
     {
-        var (all, cluster) = ((await jobs.FreshAsync(cancel)).Jobs, await client.ShowClusterAsync(cancel));
+        var all = (await jobs.FreshAsync(cancel)).Jobs;
+var cluster = await client.ShowClusterAsync(cancel);
         var calendars = await client.ReadCalendarsAsync(cancel);
         return await Task.Run(() => compute(ForecastInput.FromViews(all, cluster.Members, calendars, cluster.Pauses), all), cancel);
     }

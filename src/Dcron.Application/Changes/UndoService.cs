@@ -28,7 +28,8 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     /// <exception cref="RefusalException">The change does not exist, or cannot be undone.</exception>
     public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
     {
-        var (change, isLatest) = (GetChangeOrThrow(await log.AskAsync(new FindChange(Caller, id), cancel), id), id == FindChange.Latest);
+        var change = GetChangeOrThrow(await log.AskAsync(new FindChange(Caller, id), cancel), id);
+var isLatest = id == FindChange.Latest;
         if (isLatest && change.PrecedesGap)
             throw new RefusalException(
                 ProblemKind.Refused,
@@ -45,8 +46,10 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     /// <summary>Returns the steps that an undo would send. Conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
     public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
     {
-        var (items, readModel) = (await ReadItemsAsync(change.Header.Id, cancel), await jobs.FreshAsync(cancel));
-        var (steps, conflicts) = (new List<ChangeStep>(), new List<Remark>());
+        var items = await ReadItemsAsync(change.Header.Id, cancel);
+var readModel = await jobs.FreshAsync(cancel);
+        var steps = new List<ChangeStep>();
+var conflicts = new List<Remark>();
         foreach (var item in items)
         {
             var reversal = await PlanAsync(item, job => Task.FromResult(readModel.Find(job)), cancel);
@@ -61,7 +64,9 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
     public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
     {
         var change = await FindAsync(id, cancel);
-        (id, var runId, var sawOtherUndo) = (change.Header.Id, ChangeRecorder.NewId(), false);
+        id = change.Header.Id;
+var runId = ChangeRecorder.NewId();
+var sawOtherUndo = false;
         while (change.Undoing?.RunId != runId)
         {
             if (running.Find(id) is { } local)
@@ -141,7 +146,8 @@ public sealed class UndoService(GuardedClient client, IJobProjection jobs, Calle
 
     private async Task<ImmutableArray<ChangedItem>> ReadItemsAsync(string id, CancellationToken cancel)
     {
-        var (steps, from) = (new List<RecordedStep>(), 0);
+        var steps = new List<RecordedStep>();
+var from = 0;
         do
         {
             var page = await log.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);

@@ -37,7 +37,8 @@ internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
     /// <summary>Whether the job, which was just saved with this schedule, is late but within the grace period, and has not run here or in Dkron.</summary>
     public bool ShouldRunNow(JobView job, DateTimeOffset now)
     {
-        var (definition, migrated) = (job.Definition, DkronExtraFields.FromDefinition(job.Definition).Job);
+        var definition = job.Definition;
+var migrated = DkronExtraFields.FromDefinition(job.Definition).Job;
         var hasRun = migrated.LastSuccess >= At || migrated.LastError >= At;
         var isBarred = job.Pause is not null || definition.StartsAt > now || definition.ExpiresAt <= now || definition.WhyExcluded(now) is not null;
         return OneOffs.IsMissed(job) && now - At <= Grace && !hasRun && !isBarred;

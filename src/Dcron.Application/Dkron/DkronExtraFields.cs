@@ -16,7 +16,11 @@ internal sealed class DkronExtraFields
 
     private readonly ImmutableSortedSet<string> storedFields;
 
-    private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> storedFields) => (Job, this.storedFields) = (job, storedFields);
+    private DkronExtraFields(DkronJob job, ImmutableSortedSet<string> storedFields) 
+{
+Job = job;
+this.storedFields = storedFields;
+}
 
     /// <summary>Only the stored fields are meaningful. The counters hold runs from outside Dcron.</summary>
     public DkronJob Job { get; }

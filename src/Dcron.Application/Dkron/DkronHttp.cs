@@ -95,7 +95,8 @@ internal static partial class DkronHttp
             var colon = line.IndexOf(':', StringComparison.Ordinal);
             // A colon after a space belongs to the value, as in "Authorization Basic user:password".
             if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '=')) throw new FormatException($"the header '{MaskHeaderValue(line)}' has no colon");
-            var (name, value) = (line[..colon].Trim(), line[(colon + 1)..].Trim());
+            var name = line[..colon].Trim();
+var value = line[(colon + 1)..].Trim();
             if (!value.All(char.IsAscii)) throw new FormatException($"the header {name} has letters that are not ASCII");
             if (ReservedHeaders.Contains(name))
             {

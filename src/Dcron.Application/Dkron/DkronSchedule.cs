@@ -86,7 +86,8 @@ internal static class DkronSchedule
             throw InvalidSchedule(e.Message);
         }
 
-        var (day, weekday) = (fields[3], fields[5]);
+        var day = fields[3];
+var weekday = fields[5];
         if (day.IsStar || weekday.IsStar) return JoinFields(fields, day.Text, weekday.Text);
         // Either day field may match, so build a union. Omit an alternative that matches no date.
         string[] either = [JoinFields(fields, day.Text, "*"), JoinFields(fields, "*", weekday.Text)];

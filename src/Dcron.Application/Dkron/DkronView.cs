@@ -11,7 +11,8 @@ internal static class DkronView
 
     public static DkronJob FromJob(JobView view, DateTimeOffset now)
     {
-        var (definition, tally) = (view.Definition, view.Counters);
+        var definition = view.Definition;
+var tally = view.Counters;
         var extra = DkronExtraFields.FromDefinition(definition);
         return ApplyExtraFields(FromDefinition(definition), extra, definition) with
         {

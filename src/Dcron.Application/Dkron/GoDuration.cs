@@ -42,7 +42,8 @@ internal static class GoDuration
     public static string Format(TimeSpan duration)
     {
         var seconds = (duration.Ticks % TimeSpan.TicksPerMinute / (decimal)TimeSpan.TicksPerSecond).ToString("0.#######", CultureInfo.InvariantCulture);
-        var (hours, minutes) = ((long)duration.TotalHours, duration.Minutes);
+        var hours = (long)duration.TotalHours;
+var minutes = duration.Minutes;
         if (hours > 0) return string.Create(CultureInfo.InvariantCulture, $"{hours}h{minutes}m{seconds}s");
         return minutes > 0 ? string.Create(CultureInfo.InvariantCulture, $"{minutes}m{seconds}s") : seconds + "s";
     }

@@ -13,7 +13,8 @@ public static class ShellWords
         cutAt = null;
         var words = ImmutableArray.CreateBuilder<string>();
         StringBuilder? word = null;
-        var (quote, substitution) = ('\0', '\0');
+        var quote = '\0';
+var substitution = '\0';
         for (var i = 0; i < line.Length && cutAt is null; i++)
         {
             var c = line[i];
@@ -35,7 +36,8 @@ public static class ShellWords
             }
             else if (c is '"' or '\'')
             {
-                (word, quote) = (word ?? new StringBuilder(), c);
+                word = word ?? new StringBuilder();
+quote = c;
             }
             else if (c is ' ' or '\t' or '\r' or '\n')
             {

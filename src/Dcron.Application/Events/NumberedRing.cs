@@ -26,7 +26,8 @@ public class NumberedRing<T>(int capacity)
                 ring[this.last % ring.Length] = create(this.last, one);
             }
 
-            (waiting, itemsAdded) = (itemsAdded, NewSignal());
+            waiting = itemsAdded;
+itemsAdded = NewSignal();
         }
 
         waiting.TrySetResult();

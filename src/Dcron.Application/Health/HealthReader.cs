@@ -32,8 +32,10 @@ public sealed class HealthReader(
     {
         using var timer = new CancellationTokenSource(timeout, clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timer.Token, cancel);
-        var (view, stop) = (views.GetView(caller), either.Token);
-        var (nodes, cluster) = (view.Client.ListNodesAsync(stop), view.Client.ShowClusterAsync(stop));
+        var view = views.GetView(caller);
+var stop = either.Token;
+        var nodes = view.Client.ListNodesAsync(stop);
+var cluster = view.Client.ShowClusterAsync(stop);
         List<Task<IEnumerable<Finding>>> checks =
         [
             RunCheckAsync("cluster", async () => [ClusterChecks.CheckMembership(await nodes)]),

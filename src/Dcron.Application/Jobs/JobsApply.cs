@@ -96,7 +96,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
         var results = new AppliedJob[old.Count];
         await BulkRunner.RunAsync(old.Count, MaxParallelDeletes, async i => results[i] = await DeleteAsync(old[i], cancel));
-        (pruneResults, prunedJobs) = (results, old);
+        pruneResults = results;
+prunedJobs = old;
     }
 
     /// <summary>Adds warnings to the results. Call it after all documents are applied, because a job may precede its upstream jobs.</summary>
@@ -141,7 +142,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     // Returns the action that saves the job, or null if the document is rejected.
     private Func<Task>? PrepareJob(JsonElement document, CancellationToken cancel)
     {
-        var (item, slot) = (slots.Count + 1, new Slot());
+        var item = slots.Count + 1;
+var slot = new Slot();
         slots.Add(slot);
         slot.Result = ReadJobDocument(document, item, out var definition, out var pause);
         if (definition is not null) slot.WarningInputs = (definition.EffectiveTarget, definition.Schedule, SecretReferences.GetWarnings(definition.Work));
@@ -162,7 +164,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     private async Task ApplyCalendarAsync(JsonElement document, CancellationToken cancel)
     {
-        var (item, slot) = (slots.Count + 1, new Slot());
+        var item = slots.Count + 1;
+var slot = new Slot();
         slots.Add(slot);
         slot.Result = CalendarDocument.TryRead(document, null, out var calendar, out var problems)
             ? await PutAsync(item, calendar, cancel)
@@ -189,7 +192,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
 
     private AppliedJob? ReadJobDocument(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
     {
-        (definition, pause) = (null, null);
+        definition = null;
+pause = null;
         if (document.ValueKind != JsonValueKind.Object)
             return Reject(item, "", new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object"));
         var shown = JsonText.FindMember(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Shorten(GetStringOrEmpty(name)) : "";

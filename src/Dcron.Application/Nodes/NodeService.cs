@@ -43,7 +43,8 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
 
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, nodes) = (ValidateAndFormatNote(note), await client.ListNodesAsync(cancel));
+        var why = ValidateAndFormatNote(note);
+var nodes = await client.ListNodesAsync(cancel);
         ThrowIfHarmful(Departures.WhyNotLeave(nodes.GetByName(name, jobs), nodes), force);
         if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
         throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' is not responding, so it cannot leave gracefully. "
@@ -54,7 +55,8 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     /// <returns>The names of the downed nodes.</returns>
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, nodes) = (ValidateAndFormatNote(note), await client.ListNodesAsync(cancel));
+        var why = ValidateAndFormatNote(note);
+var nodes = await client.ListNodesAsync(cancel);
         if (name is not null && nodes.All(node => node.Name != name) && jobs.Current.AwaitedNodes.Any(node => node.Name == name))
         {
             await client.DownAsync([name], why, cancel);
@@ -79,7 +81,8 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     /// <returns>The cluster before the handover.</returns>
     public async Task<ClusterView> HandOverAsync(OperatorNote note, bool force, CancellationToken cancel)
     {
-        var (why, cluster) = (ValidateAndFormatNote(note), await CheckHandOverAsync(force, cancel));
+        var why = ValidateAndFormatNote(note);
+var cluster = await CheckHandOverAsync(force, cancel);
         if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel)) return cluster;
         throw new RefusalException(
             ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log.");

@@ -48,7 +48,8 @@ public sealed class NotifierActor(IExecutionNotifier notifier) : UntypedActor
     // Send the start first: it may be missing if the execution began under another scheduler.
     private void NotifyEnd(OwedEnd end, IActorRef partition)
     {
-        var (start, cancel) = (NotifyStart(end.Id), stopping.Token);
+        var start = NotifyStart(end.Id);
+var cancel = stopping.Token;
         _ = Task.Run(async () =>
         {
             await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -34,11 +34,14 @@ internal sealed class DueTimeCounter(IDcronClient client, RunReportQuestion ques
     {
         var bulk = new BulkAccounting(tally, window, clock.GetUtcNow(), isLive: all.StaleSince is null);
         var left = new List<ScheduledJob>();
-        var (asked, records, cost) = (0, 0L, 0L);
+        var asked = 0;
+var records = 0L;
+var cost = 0L;
         foreach (var view in jobs)
         {
             var job = bulk.GetScheduledJob(view);
-            (asked, records) = (asked + 1, records + job.Records);
+            asked = asked + 1;
+records = records + job.Records;
             if (view.CreatedAt >= window.To || bulk.TryCountFromRecentOutcomes(job)) continue;
             left.Add(job);
             cost += JobCost + ((long)RecordCost * job.Records);

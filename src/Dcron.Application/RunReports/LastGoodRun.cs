@@ -29,14 +29,19 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
     public async Task<RunComparison> CompareAsync(JobView job, ExecutionView failed, CancellationToken cancel)
     {
         var good = await FindLastSuccessAsync(failed.Id, cancel);
-        if (maskSecrets) (job, failed, good) = (Masking.Apply(job), Masking.Apply(failed), good is null ? null : Masking.Apply(good));
+        if (maskSecrets) {
+job = Masking.Apply(job);
+failed = Masking.Apply(failed);
+good = good is null ? null : Masking.Apply(good);
+}
         var comparison = RunComparison.Compare(failed, good);
         if (good is null || good.Revision == failed.Revision) return comparison;
 
         var earlier = await client.ListEarlierAsync(failed.Id.Job, cancel) ?? [];
         if (maskSecrets) earlier = [.. earlier.Select(one => Masking.Apply(one)).OfType<EarlierDefinition>()];
         var edits = await ReadEditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
-        var (before, after) = (FindDocument(good.Revision, job, earlier), FindDocument(failed.Revision, job, earlier));
+        var before = FindDocument(good.Revision, job, earlier);
+var after = FindDocument(failed.Revision, job, earlier);
         return comparison with
         {
             Edits = before is null || after is null ? [] : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(ToDifference)],
@@ -85,10 +90,12 @@ internal sealed class LastGoodRun(IDcronClient client, JobAuditSource? audit, bo
     // For multi-line values, shows only the range from the first to the last changed line.
     private static Difference ToDifference(DocumentChange change)
     {
-        var (before, after) = (SplitLines(change.Before), SplitLines(change.After));
+        var before = SplitLines(change.Before);
+var after = SplitLines(change.After);
         var head = before.AsSpan().CommonPrefixLength(after);
         var tail = before.Skip(head).Reverse().Zip(after.Skip(head).Reverse(), (one, other) => one == other).TakeWhile(same => same).Count();
-        var (was, isNow) = (string.Join('\n', before[head..^tail]), string.Join('\n', after[head..^tail]));
+        var was = string.Join('\n', before[head..^tail]);
+var isNow = string.Join('\n', after[head..^tail]);
         var from = Math.Max(0, was.AsSpan().CommonPrefixLength(isNow) - (MaxValueLength / 2));
         return new Difference(change.Field, Truncate(was), Truncate(isNow));
 

@@ -42,7 +42,8 @@ public sealed class RerunQueue([FromKeyedServices(Unguarded.Key)] IJobProjection
     {
         if (reruns.Count == 0) return [];
         var workflows = new Workflows(await allJobs.FreshAsync(cancel));
-        var (results, first) = (new List<Rerun>(), new List<QueuedRerun>());
+        var results = new List<Rerun>();
+var first = new List<QueuedRerun>();
         lock (gate)
         {
             var busy = queued.Keys.Select(place => workflows.GetWorkflow(place.Job)).ToHashSet();
@@ -84,7 +85,8 @@ public sealed class RerunQueue([FromKeyedServices(Unguarded.Key)] IJobProjection
     {
         var jobs = await allJobs.FreshAsync(cancel);
         if (jobs is not { Complete: true, StaleSince: null }) return;
-        var (workflows, next) = (new Workflows(jobs), new List<QueuedRerun>());
+        var workflows = new Workflows(jobs);
+var next = new List<QueuedRerun>();
         lock (gate)
         {
             foreach (var rerun in queued.Values.ToList())
@@ -136,12 +138,14 @@ public sealed class RerunQueue([FromKeyedServices(Unguarded.Key)] IJobProjection
 
     private bool IsReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
     {
-        var (now, due) = (clock.GetUtcNow(), next[0].DueTime.Due);
+        var now = clock.GetUtcNow();
+var due = next[0].DueTime.Due;
         foreach (var job in workflow)
             foreach (var id in job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution))) unseen.Remove(id);
         foreach (var (id, sentAt) in unseen)
             if (now - sentAt > RerunOrder.DependentStartTimeout) unseen.Remove(id);
-        var (awaited, starting) = (unseen.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet(), next.Select(one => one.DueTime.Job).ToHashSet());
+        var awaited = unseen.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet();
+var starting = next.Select(one => one.DueTime.Job).ToHashSet();
         return RerunOrder.IsReady(workflow, due, now)
             && !workflow.Any(job => awaited.Contains(job.Definition.Name) || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now)));
     }

@@ -27,7 +27,8 @@ public sealed class RerunService(IDcronClient client, RerunQueue queue, TimeProv
     public async Task<List<Rerun>> RunAsync(IEnumerable<ExecutionId> dueTimes, string by, CancellationToken cancel)
     {
         var asked = dueTimes.DistinctBy(due => (due.Job, due.Due)).OrderBy(due => due.Due).ToList();
-        var (done, planned) = (new List<Rerun>(), new List<QueuedRerun>());
+        var done = new List<Rerun>();
+var planned = new List<QueuedRerun>();
         foreach (var some in asked.GroupBy(due => due.Job).Chunk(DueTimeCounter.MaxParallelRequests))
             foreach (var job in await Task.WhenAll(some.Select(job => PlanAsync(job, by, cancel))))
             {
@@ -42,7 +43,9 @@ public sealed class RerunService(IDcronClient client, RerunQueue queue, TimeProv
     private async Task<(List<Rerun> Done, List<QueuedRerun> Planned)> PlanAsync(IGrouping<JobId, ExecutionId> asked, string by, CancellationToken cancel)
     {
         if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return ([.. asked.Select(due => new Rerun(due, null, JobNotFoundMessage))], []);
-        var (done, wanted, now) = (new List<Rerun>(), new List<DueFate>(), clock.GetUtcNow());
+        var done = new List<Rerun>();
+var wanted = new List<DueFate>();
+var now = clock.GetUtcNow();
         foreach (var id in asked)
         {
             // The ID of an earlier rerun also identifies its due time.

@@ -12,7 +12,8 @@ public static class RunReportHtml
 
     public static string Render(RunReport report, Uri? site)
     {
-        var (question, counts) = (report.Question, report.Counts);
+        var question = report.Question;
+var counts = report.Counts;
         var link = site is null ? null : RunReportDigest.Link(site, question);
         var numbers = counts.DisplayedFates.Select(fate => RenderCount(counts[fate], fate.DisplayName(), counts[fate] > 0 ? GetColours(fate).OnDark : "#b4bfdc"));
         return $"""

@@ -141,7 +141,8 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
         var series = notable.Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
             .OrderByDescending(due => due.Due).ThenBy(due => due.Job).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
         var read = series.SelectMany(one => one.Take(MaxOutputsPerJob).Index()).OrderBy(one => one.Index).Take(MaxOutputs).Select(one => one.Item);
-        var (found, withoutOutput) = (new Dictionary<ExecutionId, Diagnosis?>(), new Dictionary<ExecutionId, Diagnosis>());
+        var found = new Dictionary<ExecutionId, Diagnosis?>();
+var withoutOutput = new Dictionary<ExecutionId, Diagnosis>();
         foreach (var some in read.Chunk(DueTimeCounter.MaxParallelRequests))
             foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => FindAsync(due.Entry.Execution!.Value)))))
             {
@@ -173,7 +174,8 @@ public sealed class RunReportReader(IDcronClient client, JobAuditSource? audit, 
 
     private async Task<RunReportGroup> ExplainAsync(RunReportGroup group, List<DueFate> known, JobChains chains, CancellationToken cancel)
     {
-        var (root, job) = (group.Root, chains.Find(group.Root.Job)!);
+        var root = group.Root;
+var job = chains.Find(group.Root.Job)!;
         var sameRun = known.Concat(group.Roots).Concat(group.OtherBlockers).Concat(group.Downstream).Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
         var hasRecovered = root.IsFailure && HasSucceededAfter(job, group.Roots.Max(one => one.Due));

@@ -16,7 +16,9 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
     /// <returns>Null if the job was not due then, or the run has not reached it.</returns>
     public async Task<DueFate?> GetStateAsync(JobView job, ExecutionId place, CancellationToken cancel)
     {
-        var (name, due, now) = (job.Definition.Name, place.Due, clock.GetUtcNow());
+        var name = job.Definition.Name;
+var due = place.Due;
+var now = clock.GetUtcNow();
         if (due <= DateTimeOffset.UnixEpoch) return null;
         var entries = await client.ListDueTimeOutcomesAsync(name, due.AddSeconds(-1), due, cancel) ?? [];
         var scheduled = DueFate.FromEntries(job, entries, now).FirstOrDefault(one => one.Due == due);
@@ -61,7 +63,8 @@ public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
             dueTimes.UnionWith((await Task.WhenAll(some.Select(job => GetLatestDueTimesAsync(job, through, Wanted, cancel)))).SelectMany(latest => latest));
 
-        var (fates, unread) = (new List<DueFate>(), ImmutableArray.CreateBuilder<JobId>());
+        var fates = new List<DueFate>();
+var unread = ImmutableArray.CreateBuilder<JobId>();
         var after = dueTimes.TakeLast(Wanted).DefaultIfEmpty(through).First().AddSeconds(-1);
         foreach (var some in jobs.Chunk(DueTimeCounter.MaxParallelRequests))
             foreach (var (job, entries) in some.Zip(await Task.WhenAll(some.Select(AccountAsync))))

@@ -118,7 +118,8 @@ internal static class AlertCommands
 
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
-        var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause") { EndsWithReason = true });
+        var channels = new Grid("Channel", "Type", "Gets");
+var open = new Grid("Since", "Not over", "Cause") { EndsWithReason = true };
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + FormatStateSuffix(one), one.Cause);
         if (channels.Count > 0) channels.Print(terminal);

@@ -18,7 +18,8 @@ internal static class SilenceCommands
     {
         var job = new Argument<string?>("job") { Description = "Job name.", Arity = ArgumentArity.ZeroOrOne };
         var node = new Option<string?>("--node") { Description = "Acknowledge the alerts of this node instead.", HelpName = "NAME" };
-        var (remove, reason) = (new Option<bool>("--remove") { Description = "Remove the acknowledgement." }, new ReasonOptions());
+        var remove = new Option<bool>("--remove") { Description = "Remove the acknowledgement." };
+var reason = new ReasonOptions();
         var verb = new Verb(
             "ack",
             "Acknowledges the firing alerts of a job or node, which stops their reminders. Exits with 1 if none is firing.",
@@ -26,7 +27,9 @@ internal static class SilenceCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var (jobName, nodeName, removes) = (parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(remove));
+                var jobName = parsed.GetValue(job);
+var nodeName = parsed.GetValue(node);
+var removes = parsed.GetValue(remove);
                 if (jobName is null == nodeName is null) throw Failure.UsageError("Specify either a job name or --node NAME.");
                 jobName = await JobName.ResolveFilterAsync(jobName, session, cancel);
                 var answer = await (removes

@@ -22,7 +22,8 @@ internal sealed class ServerTrust : IServerTrust
     /// <exception cref="Failure">The token is malformed or would be sent in plain text, or the CA file is unusable.</exception>
     public ServerTrust(Uri endpoint, string? token, Terminal terminal)
     {
-        (fingerprint, clock) = (ReadFingerprint(token), terminal.Clock);
+        fingerprint = ReadFingerprint(token);
+clock = terminal.Clock;
         var isPlain = endpoint.Scheme == Uri.UriSchemeHttp;
         if (isPlain && fingerprint is not null && !endpoint.IsLoopback)
             throw Failure.UsageError($"The token belongs to an HTTPS cluster and will not be sent over plain HTTP. Use https://{endpoint.Authority}.");
@@ -60,7 +61,8 @@ internal sealed class ServerTrust : IServerTrust
 
     private string? WhyNotTrusted(X509Certificate2 certificate, X509Certificate2Collection sent, SslPolicyErrors errors)
     {
-        var (now, isNode) = (clock.GetUtcNow(), NodeIdentity.FromCertificate(certificate) is not null);
+        var now = clock.GetUtcNow();
+var isNode = NodeIdentity.FromCertificate(certificate) is not null;
         // Any API node of the token's cluster is trusted, regardless of its host name.
         if (isNode && fingerprint is not null) return Chains.ValidateByFingerprint(certificate, fingerprint, [NodeRoles.Api], now);
         if (NodesOnly) return "it is not a node of the token's cluster";

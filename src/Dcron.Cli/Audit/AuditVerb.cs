@@ -30,7 +30,9 @@ internal static class AuditVerb
 
         async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
         {
-            var (most, format, name) = (parsed.GetValue(limit), parsed.GetValue(export), parsed.GetValue(job));
+            var most = parsed.GetValue(limit);
+var format = parsed.GetValue(export);
+var name = parsed.GetValue(job);
             if (most < 1) throw Failure.UsageError($"--limit must be at least 1, not {most}.");
             if (format is not null && (most is not null || !session.IsHumanReadable)) throw Failure.UsageError("--export cannot be used with --limit or --output.");
             if (name is not null && parsed.GetValue(thing) is not null) throw Failure.UsageError("Specify --job or --thing, not both.");

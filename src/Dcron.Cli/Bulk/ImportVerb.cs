@@ -27,7 +27,9 @@ internal static class ImportVerb
             options,
             async (parsed, session, cancel) =>
             {
-                var (from, whose, dry) = (parsed.GetRequiredValue(file), parsed.GetValue(owner), parsed.GetValue(dryRun));
+                var from = parsed.GetRequiredValue(file);
+var whose = parsed.GetValue(owner);
+var dry = parsed.GetValue(dryRun);
                 if (parsed.GetValue(prune) && whose is null) throw Failure.UsageError("--prune requires --owner, to limit which jobs can be deleted.");
                 if (parsed.GetValue(prune) && !dry)
                 {

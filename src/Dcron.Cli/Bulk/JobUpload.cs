@@ -18,7 +18,9 @@ internal sealed class JobUpload : HttpContent
 
     private JobUpload(Stream source, byte[] head, string type, Action<long> onSent)
     {
-        (this.source, this.head, this.onSent) = (source, head, onSent);
+        this.source = source;
+this.head = head;
+this.onSent = onSent;
         Headers.ContentType = new MediaTypeHeaderValue(type);
     }
 

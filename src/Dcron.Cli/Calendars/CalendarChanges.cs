@@ -50,7 +50,8 @@ internal static class CalendarChanges
 
     public static Verb Delete(GlobalOptions options)
     {
-        var (name, consent) = (CalendarName.Argument(options), new Confirmation());
+        var name = CalendarName.Argument(options);
+var consent = new Confirmation();
         return new Verb(
             "delete",
             "Deletes a calendar that no job uses.",
@@ -86,7 +87,8 @@ internal static class CalendarChanges
     /// <summary>Pairs each document with its name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<(string Name, string Json)> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
-        var (puts, problems) = (new List<(string, string)>(), new List<string>());
+        var puts = new List<(string, string)>();
+var problems = new List<string>();
         var places = new Dictionary<CalendarId, string>();
         foreach (var (place, json) in documents)
         {

@@ -55,7 +55,8 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
+                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
+var end = TimeText.ReadOption(parsed, to, session.Terminal);
                 var answer = await session.Api.PreviewCalendarAsync(CalendarName.Validate(parsed.GetRequiredValue(name)), begin, end, parsed.GetValue(zone),
                     cancel);
                 session.Print(answer, preview => preview.Days.Select(day => day.Day.Text()), preview => Print(session.Terminal, preview));

@@ -72,7 +72,8 @@ internal static class ChangeCommands
 
     private static Verb Drain(GlobalOptions options)
     {
-        var (node, reason) = (new Argument<string>("NODE") { Description = "The node's name." }, new ReasonOptions());
+        var node = new Argument<string>("NODE") { Description = "The node's name." };
+var reason = new ReasonOptions();
         var verb = CreateVerb(
             "drain", "Drains a node.", "worker-3 --dry-run", options,
             (parsed, terminal) => DrainBody(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
@@ -121,10 +122,13 @@ internal static class ChangeCommands
         var all = new Option<bool>("--all") { Description = "Select all jobs." };
         var verb = CreateVerb(action, description, example, options, (parsed, terminal) =>
         {
-            var (body, named) = (read(parsed, terminal), parsed.GetValue(names) ?? []);
+            var body = read(parsed, terminal);
+var named = parsed.GetValue(names) ?? [];
             if (new[] { named.Length > 0, (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null, parsed.GetValue(all) }.Count(said => said) != 1)
                 throw Failure.UsageError("Select jobs in exactly one way: by name, with --search and/or --label, or with --all.");
-            (body["q"], body["label"], body["all"]) = (parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(all));
+            body["q"] = parsed.GetValue(search);
+body["label"] = parsed.GetValue(label);
+body["all"] = parsed.GetValue(all);
             if (named.Length > 0) body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
             return body;
         });

@@ -86,7 +86,8 @@ internal sealed class ChangeFlow
     private static void ReportResult(Response<MadeChangeResponse> answer, Session session)
     {
         var change = answer.Value;
-        var (id, state) = (change.Id, change.State);
+        var id = change.Id;
+var state = change.State;
         session.PrintMessage(answer, id, $"{state}: {change.Title}");
         Unreached.Warn(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))

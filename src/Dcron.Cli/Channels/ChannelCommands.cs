@@ -55,7 +55,8 @@ internal static class ChannelCommands
 
     private static Verb Delete(GlobalOptions options)
     {
-        var (name, confirmation) = (NameArgument(), new Confirmation());
+        var name = NameArgument();
+var confirmation = new Confirmation();
         return new Verb(
             "delete",
             "Deletes a managed channel and its credentials. Its pending notifications are not sent.",

@@ -32,7 +32,8 @@ internal static class ChannelSet
             options,
             async (parsed, session, cancel) =>
             {
-                var (channel, terminal) = (parsed.GetRequiredValue(name), session.Terminal);
+                var channel = parsed.GetRequiredValue(name);
+var terminal = session.Terminal;
                 // Validate locally: a misplaced credential would be sent in the URL path, which proxies log.
                 if (!ChannelRules.IsValidName(channel)) throw Failure.UsageError($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
                 List<(ChannelField Field, string Value)> given =

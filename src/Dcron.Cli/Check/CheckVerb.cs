@@ -34,7 +34,8 @@ internal static class CheckVerb
                     foreach (var found in check.Problems) session.Terminal.Out.WriteLine(found);
                     if (check.Problems.Count == 0) session.Terminal.Out.WriteLine($"{Pluralize(check.FileCount, "file")} checked, no problems");
                 });
-                var (errors, warnings) = (check.Problems.Count(one => one.IsError), check.Problems.Count(one => !one.IsError));
+                var errors = check.Problems.Count(one => one.IsError);
+var warnings = check.Problems.Count(one => !one.IsError);
                 return errors > 0 || (warnings > 0 && !parsed.GetValue(lenient))
                     ? throw Failure.Refused($"{Pluralize(errors, "error")} and {Pluralize(warnings, "warning")}", [])
                     : Task.CompletedTask;

@@ -64,7 +64,8 @@ internal static class MembershipCommands
         Func<T, string, (IReadOnlyList<string> Nodes, string Line)> done, Argument<string>? name = null)
         where T : class
     {
-        var (reason, consent) = (new ReasonOptions(), new Confirmation());
+        var reason = new ReasonOptions();
+var consent = new Confirmation();
         var force = new Option<bool>("--force") { Description = "Proceed even if the server considers the operation unsafe." };
         var built = new Verb(verb, description, example, options, async (parsed, session, cancel) =>
         {

@@ -47,7 +47,8 @@ internal static class ContextCommands
             options,
             (parsed, session, _) =>
             {
-                var (wanted, urls) = (parsed.GetRequiredValue(name), parsed.GetRequiredValue(endpoint));
+                var wanted = parsed.GetRequiredValue(name);
+var urls = parsed.GetRequiredValue(endpoint);
                 if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
                     throw Failure.UsageError($"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'.");
                 foreach (var url in urls) GlobalOptions.ParseNodeUrl(url, "the address");

@@ -71,7 +71,8 @@ internal sealed class GlobalOptions(Terminal terminal)
     // A context has its own token, and DCRON_TOKEN belongs to an explicit address. However, a Dcron-issued token in DCRON_TOKEN overrides that of the current context, which may be the administrator token from 'dcrond init'.
     private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
     {
-        var (context, token) = (parsed.GetValue(Context), EnvironmentToken);
+        var context = parsed.GetValue(Context);
+var token = EnvironmentToken;
         if (parsed.GetValue(Endpoint) is { } given)
             return context is null ? GetAddressEndpoints(ParseNodeUrl(given, "--endpoint")) : [CreateEndpoint(ParseNodeUrl(given, "--endpoint"), FindContextToken(context))];
         if (context is not null) return GetContextEndpoints(context, FindContextToken(context));

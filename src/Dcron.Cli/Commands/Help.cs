@@ -50,7 +50,8 @@ internal sealed class Help(HelpAction help) : SynchronousCommandLineAction
 
     public override int Invoke(ParseResult parseResult)
     {
-        var (command, output) = (parseResult.CommandResult.Command, parseResult.InvocationConfiguration.Output);
+        var command = parseResult.CommandResult.Command;
+var output = parseResult.InvocationConfiguration.Output;
         if (command is RootCommand)
         {
             output.WriteLine(Summary);

@@ -76,7 +76,8 @@ internal static class UsageErrors
     // A correctly spelled command may be at the wrong level, as in 'dcron job logs' or 'dcron ls'.
     private static string? FindSimilarCommand(ParseResult parsed, string typed)
     {
-        var (root, command) = (parsed.RootCommandResult.Command, parsed.CommandResult.Command);
+        var root = parsed.RootCommandResult.Command;
+var command = parsed.CommandResult.Command;
         if (command == root && typed is ("service" or "init" or "join")) return $"dcrond {typed}";
         // The word order of kubectl, as in 'dcron get jobs'.
         if (command == root && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]

@@ -21,7 +21,8 @@ internal sealed class ContextFile
 
     private ContextFile(string path, JsonObject root)
     {
-        (Path, this.root) = (path, root);
+        Path = path;
+this.root = root;
         if (root[ContextsKey] is not JsonObject) root[ContextsKey] = new JsonObject();
     }
 

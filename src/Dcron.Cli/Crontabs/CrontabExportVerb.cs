@@ -30,7 +30,8 @@ internal static class CrontabExportVerb
 
     private static async Task<(List<JobDefinition> Jobs, HashSet<JobId> Paused)> ReadJobsAsync(Session session, CancellationToken cancel)
     {
-        var (jobs, paused) = (new List<JobDefinition>(), new HashSet<JobId>());
+        var jobs = new List<JobDefinition>();
+var paused = new HashSet<JobId>();
         var watched = new List<string>();
         await foreach (var view in session.Api.ListJobsAsync(cancel: cancel))
         {

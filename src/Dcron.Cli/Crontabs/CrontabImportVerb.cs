@@ -49,7 +49,9 @@ internal sealed class CrontabImportVerb
 
     private async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
-        var (terminal, isDry, prunes) = (session.Terminal, parsed.GetValue(dryRun), parsed.GetValue(prune));
+        var terminal = session.Terminal;
+var isDry = parsed.GetValue(dryRun);
+var prunes = parsed.GetValue(prune);
         var crontabs = Read(parsed, terminal);
         var importer = new Lazy<CrontabImporter>(() => new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt)));
         if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null)) await importer.Value.KeepFormerNamesAsync(cancel);
@@ -64,7 +66,8 @@ internal sealed class CrontabImportVerb
 
     private CrontabSet Read(ParseResult parsed, Terminal terminal)
     {
-        var (paths, name) = (parsed.GetRequiredValue(files), parsed.GetValue(source));
+        var paths = parsed.GetRequiredValue(files);
+var name = parsed.GetValue(source);
         if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
             throw Failure.UsageError("--user cannot be used with --system, because each line specifies its own user.");
         if (name is not null && paths.Length > 1) throw Failure.UsageError("--source names one file or directory. Import the others separately.");
@@ -85,7 +88,8 @@ internal sealed class CrontabImportVerb
     /// <returns>True if any job was created.</returns>
     private async Task<bool> ImportAsync(ParseResult parsed, Session session, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
     {
-        var (terminal, prunes) = (session.Terminal, parsed.GetValue(prune));
+        var terminal = session.Terminal;
+var prunes = parsed.GetValue(prune);
         var orphans = await importer.FindOrphansAsync(cancel);
         // Scripts always need --yes, so that they do not first fail on the day a line is removed.
         if (prunes && (orphans.Count > 0 || !terminal.CanPrompt))
@@ -93,7 +97,8 @@ internal sealed class CrontabImportVerb
 
         var results = await PutAllAsync(terminal, crontabs, importer, cancel);
         var isComplete = results.All(result => result.Refusal is null);
-        var (deleted, unreached) = (new List<JobId>(), results.SelectMany(result => result.Unreached).ToList());
+        var deleted = new List<JobId>();
+var unreached = results.SelectMany(result => result.Unreached).ToList();
         try
         {
             foreach (var orphan in orphans.Where(_ => prunes && isComplete))

@@ -83,7 +83,8 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
 
     private async Task<Response<JobResponse>> PutAsync(ImportLine line, CancellationToken cancel)
     {
-        var (name, source) = (line.Put.Name, line.File.Source);
+        var name = line.Put.Name;
+var source = line.File.Source;
         var parsed = line.Parsed with { Definition = line.Parsed.Definition with { Labels = line.Parsed.Definition.Labels.SetItems(callerLabels) } };
         for (var attempt = 1; ; attempt++)
         {

@@ -18,7 +18,8 @@ internal sealed record ServerFindings(List<CheckRow> Rows, CheckRow? RootCause)
     /// <exception cref="Failure">The server responds, but denies access.</exception>
     public static async Task<ServerFindings> ReadAsync(Session session, CancellationToken cancel)
     {
-        var (api, clock) = (session.Api, session.Terminal.Clock);
+        var api = session.Api;
+var clock = session.Terminal.Clock;
         var began = clock.GetTimestamp();
         try
         {

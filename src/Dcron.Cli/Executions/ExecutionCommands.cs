@@ -16,7 +16,8 @@ internal static class ExecutionCommands
 
     private static Verb Show(GlobalOptions options)
     {
-        var (id, watching) = (IdArgument(), new WatchOption());
+        var id = IdArgument();
+var watching = new WatchOption();
         return new Verb(
             "show",
             "Shows an execution and its attempts. With --watch, refreshes until it finishes.",

@@ -16,7 +16,8 @@ internal static class ExecutionKill
         var id = ExecutionCommands.IdArgument();
         id.Arity = ArgumentArity.ZeroOrOne;
         var job = new Option<string?>("--job") { Description = "Kill all unfinished executions of this job instead of one ID.", HelpName = "NAME" };
-        var (reason, consent) = (new ReasonOptions(), new Confirmation());
+        var reason = new ReasonOptions();
+var consent = new Confirmation();
         var verb = new Verb(
             "kill",
             "Kills an execution and its processes on every node, and cancels its pending attempts and retries.",
@@ -51,7 +52,9 @@ internal static class ExecutionKill
     /// <summary><c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due time.</summary>
     public static Verb BuildForJob(GlobalOptions options)
     {
-        var (name, reason, consent) = (JobName.Argument(options, "JOB"), new ReasonOptions(), new Confirmation());
+        var name = JobName.Argument(options, "JOB");
+var reason = new ReasonOptions();
+var consent = new Confirmation();
         var verb = new Verb(
             "kill",
             "Kills a job's running and queued executions and cancels their retries. Future scheduled runs are not affected.",
@@ -59,7 +62,8 @@ internal static class ExecutionKill
             options,
             async (parsed, session, cancel) =>
             {
-                var (job, now) = (await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel), session.Terminal.Clock.GetUtcNow());
+                var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
+var now = session.Terminal.Clock.GetUtcNow();
                 var active = await ListUnfinishedIdsAsync(session, job, execution => IsActive(execution, now), cancel);
                 // A mistyped name must not look like a job with nothing to kill.
                 if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);

@@ -9,7 +9,9 @@ internal static class ExecutionMark
 {
     public static Verb Build(GlobalOptions options)
     {
-        var (id, reason, consent) = (ExecutionCommands.IdArgument(), new ReasonOptions(), new Confirmation());
+        var id = ExecutionCommands.IdArgument();
+var reason = new ReasonOptions();
+var consent = new Confirmation();
         var verb = new Verb(
             "mark-succeeded",
             "Marks a failed or skipped run as succeeded without running it, and lets its dependent jobs continue. Requires --reason.",
@@ -17,7 +19,8 @@ internal static class ExecutionMark
             options,
             async (parsed, session, cancel) =>
             {
-                var (wanted, why) = (ExecutionCommands.ValidateId(parsed.GetRequiredValue(id)), reason.Read(parsed, session.Terminal));
+                var wanted = ExecutionCommands.ValidateId(parsed.GetRequiredValue(id));
+var why = reason.Read(parsed, session.Terminal);
                 if (string.IsNullOrWhiteSpace(why.Reason)) throw Failure.UsageError("Option '--reason' is required. Say how the run was repaired.");
 
                 consent.Confirm(parsed, session.Terminal, $"Mark {wanted} as succeeded, and start its dependent jobs?");

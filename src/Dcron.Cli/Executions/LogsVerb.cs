@@ -35,7 +35,8 @@ internal static class LogsVerb
             options,
             async (parsed, session, cancel) =>
             {
-                var (wanted, follows) = (parsed.GetRequiredValue(target), parsed.GetValue(follow));
+                var wanted = parsed.GetRequiredValue(target);
+var follows = parsed.GetValue(follow);
                 var from = TimeText.ReadInstant(parsed, since, session.Terminal);
                 var lines = parsed.GetValue(tail);
                 if (lines < 0) throw Failure.UsageError("--tail requires a number of lines, 0 or more.");
@@ -75,7 +76,8 @@ internal static class LogsVerb
         Session session, string job, DateTimeOffset? since, CancellationToken cancel)
     {
         var history = session.Api.ListJobExecutionsAsync(job, cancel: cancel).Select(item => item.Value);
-        var (runs, waiting) = (new List<ExecutionResponse>(), (ExecutionResponse?)null);
+        var runs = new List<ExecutionResponse>();
+var waiting = (ExecutionResponse?)null;
         await foreach (var execution in history.TakeWhile(one => since is null || one.Due >= since))
         {
             if (HasRun(execution)) runs.Add(execution);

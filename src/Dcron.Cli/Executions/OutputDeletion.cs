@@ -9,7 +9,8 @@ internal static class OutputDeletion
 {
     public static Verb Build(GlobalOptions options)
     {
-        var (id, consent) = (ExecutionCommands.IdArgument(), new Confirmation());
+        var id = ExecutionCommands.IdArgument();
+var consent = new Confirmation();
         id.Arity = ArgumentArity.ZeroOrOne;
         var job = new Option<string?>("--job") { Description = "Delete the output of all executions of this job instead of one ID.", HelpName = "NAME" };
         return new Verb(
@@ -19,7 +20,8 @@ internal static class OutputDeletion
             options,
             async (parsed, session, cancel) =>
             {
-                var (one, name) = (parsed.GetValue(id), parsed.GetValue(job));
+                var one = parsed.GetValue(id);
+var name = parsed.GetValue(job);
                 if (one is null == name is null) throw Failure.UsageError("Specify either an execution ID or --job NAME.");
                 var target = one is null ? await JobName.ResolveAsync(name!, session, cancel) : ExecutionCommands.ValidateId(one);
                 consent.Confirm(parsed, session.Terminal, $"Delete the output of {(one is null ? "all executions of " : "")}{target}?", named: false);

@@ -83,7 +83,8 @@ internal static class JobApply
     /// <summary>Pairs each document with its job name. Throws before anything is sent if a name is missing, invalid or duplicated.</summary>
     private static List<JobPut> ValidateNames(IReadOnlyList<JobFile.Document> documents)
     {
-        var (puts, problems) = (new List<JobPut>(), new List<string>());
+        var puts = new List<JobPut>();
+var problems = new List<string>();
         var places = new Dictionary<JobId, string>();
         foreach (var (place, json) in documents)
         {

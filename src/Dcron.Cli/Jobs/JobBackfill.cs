@@ -31,7 +31,8 @@ internal static class JobBackfill
             options,
             async (parsed, session, cancel) =>
             {
-                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
+                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
+var end = TimeText.ReadOption(parsed, to, session.Terminal);
                 var dry = parsed.GetValue(dryRun);
                 ValidateOptions(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);

@@ -38,7 +38,8 @@ internal sealed class JobCreate
 
     public static Verb Build(GlobalOptions options)
     {
-        var (name, create) = (new Argument<string>("NAME") { Description = "Name of the new job." }, new JobCreate());
+        var name = new Argument<string>("NAME") { Description = "Name of the new job." };
+var create = new JobCreate();
         create.overlap.AcceptOnlyFromAmong("allow", "skip", "queue", "replace");
         return new Verb(
             "create",

@@ -41,7 +41,8 @@ internal static class JobHistory
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason") { EndsWithReason = true };
         await foreach (var item in executions)
         {
-            var (execution, attempts) = (item.Value, item.Value.Attempts);
+            var execution = item.Value;
+var attempts = item.Value.Attempts;
             if (attempts.Count == 0) grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {

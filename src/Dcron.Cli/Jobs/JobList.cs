@@ -55,7 +55,8 @@ internal static class JobList
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
     {
-        var (rows, isStale) = (new List<string[]>(), false);
+        var rows = new List<string[]>();
+var isStale = false;
         await foreach (var job in jobs)
         {
             rows.Add(ToRow(job.Value, new JobOutline(job.Json), terminal.OutIsTerminal));

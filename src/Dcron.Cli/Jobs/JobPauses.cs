@@ -14,7 +14,9 @@ internal static class JobPauses
 {
     public static Verb Pause(GlobalOptions options)
     {
-        var (names, label, pause) = (JobName.ListArgument(options, ArgumentArity.ZeroOrMore), LabelOption(), new PauseOptions());
+        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
+var label = LabelOption();
+var pause = new PauseOptions();
         var verb = new Verb(
             "pause",
             "Pauses jobs. After this command returns, no new attempts start until the jobs are resumed.",
@@ -44,7 +46,8 @@ internal static class JobPauses
 
     public static Verb Resume(GlobalOptions options)
     {
-        var (names, label) = (JobName.ListArgument(options, ArgumentArity.ZeroOrMore), LabelOption());
+        var names = JobName.ListArgument(options, ArgumentArity.ZeroOrMore);
+var label = LabelOption();
         return new Verb(
             "resume",
             "Resumes paused jobs. Each job's misfire policy determines whether due times missed during the pause are run.",

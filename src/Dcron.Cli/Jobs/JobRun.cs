@@ -15,7 +15,8 @@ internal static class JobRun
 
     public static Verb Build(GlobalOptions options)
     {
-        var (name, shared) = (JobName.Argument(options, "JOB"), new RunOptions());
+        var name = JobName.Argument(options, "JOB");
+var shared = new RunOptions();
         var wait = new Option<bool>("--wait") { Description = "Wait until the execution finishes, including retries. Exits with 1 unless it succeeds." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Check the inputs and overlap policy and show what would run, without running it." };
         return shared.AddTo(new Verb(
@@ -26,7 +27,8 @@ internal static class JobRun
             async (parsed, session, cancel) =>
             {
                 UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
-                var (typed, run) = (JobName.Validate(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
+                var typed = JobName.Validate(parsed.GetRequiredValue(name));
+var run = shared.Read(parsed, session.Terminal);
                 var job = await JobName.ResolveAsync(typed, session, cancel);
                 var follow = parsed.GetValue(shared.Follow);
                 if (parsed.GetValue(dryRun)) await RunPreview.PrintAsync(session, job, run, cancel);
@@ -39,7 +41,8 @@ internal static class JobRun
     /// <summary><c>dcron job run</c>. It passes unknown options to the job, and released scripts may rely on that.</summary>
     public static Verb BuildLenient(GlobalOptions options)
     {
-        var (name, shared) = (JobName.Argument(options), new RunOptions());
+        var name = JobName.Argument(options);
+var shared = new RunOptions();
         var verb = new Verb(
             "run",
             "Runs a job now and passes unknown options to it. Prefer 'dcron run', which rejects them and has --wait and --dry-run.",

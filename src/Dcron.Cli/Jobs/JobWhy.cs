@@ -27,7 +27,8 @@ internal static class JobWhy
             async (parsed, session, cancel) =>
             {
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
-                var (begin, end) = (TimeText.ReadOption(parsed, from, session.Terminal), TimeText.ReadOption(parsed, to, session.Terminal));
+                var begin = TimeText.ReadOption(parsed, from, session.Terminal);
+var end = TimeText.ReadOption(parsed, to, session.Terminal);
                 if (at is not null && (begin ?? end) is not null) throw Failure.UsageError("TIME cannot be combined with --from or --to.");
                 var job = await JobName.ResolveAsync(parsed.GetRequiredValue(name), session, cancel);
                 session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>

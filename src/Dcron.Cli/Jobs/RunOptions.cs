@@ -50,7 +50,8 @@ internal sealed class RunOptions
     /// <exception cref="Failure">An option is malformed, or an input file cannot be read.</exception>
     public RunRequest Read(ParseResult parsed, Terminal terminal)
     {
-        var (variables, given) = (PairOptions.Read(parsed, environment), PairOptions.Read(parsed, inputs));
+        var variables = PairOptions.Read(parsed, environment);
+var given = PairOptions.Read(parsed, inputs);
         foreach (var (input, file) in PairOptions.Read(parsed, inputFiles))
             given.Add(new(input, InputFile.ReadText(file, terminal, $"The file for input {input}").TrimEnd('\r', '\n')));
         return new RunRequest

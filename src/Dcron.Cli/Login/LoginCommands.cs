@@ -48,7 +48,8 @@ internal static class LoginCommands
 
     private static async Task LoginAsync(GlobalOptions options, ParseResult parsed, string? url, Session session, CancellationToken cancel)
     {
-        var (terminal, file) = (session.Terminal, ContextCommands.Open(session.Terminal));
+        var terminal = session.Terminal;
+var file = ContextCommands.Open(session.Terminal);
         var address = GlobalOptions.ParseNodeUrl(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
         var name = parsed.GetValue(options.Context) ?? ChooseContextName(file, address);

@@ -11,7 +11,8 @@ internal static class NodeDrains
 {
     public static Verb Drain(GlobalOptions options)
     {
-        var (name, reason) = (NodeName.Argument(options), new ReasonOptions());
+        var name = NodeName.Argument(options);
+var reason = new ReasonOptions();
         var wait = new Option<string?>("--wait")
         {
             Description = "Wait up to this long, such as 10m, for the node to become idle. Exits with 1 if attempts remain.", HelpName = "DURATION",
@@ -23,7 +24,8 @@ internal static class NodeDrains
             options,
             async (parsed, session, cancel) =>
             {
-                var (node, waitTimeout) = (NodeName.Validate(parsed.GetRequiredValue(name)), parsed.GetValue(wait));
+                var node = NodeName.Validate(parsed.GetRequiredValue(name));
+var waitTimeout = parsed.GetValue(wait);
                 if (waitTimeout is not null && !DurationText.TryParse(waitTimeout, out _))
                     throw Failure.UsageError($"--wait '{waitTimeout}' is not a valid duration. Example: 10m.");
                 var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), waitTimeout, cancel);

@@ -9,7 +9,8 @@ internal static class NodeShow
 {
     public static Verb Build(GlobalOptions options)
     {
-        var (name, watching) = (NodeName.Argument(options), new WatchOption());
+        var name = NodeName.Argument(options);
+var watching = new WatchOption();
         return new Verb(
             "show",
             "Shows a node and its running, queued and armed attempts.",

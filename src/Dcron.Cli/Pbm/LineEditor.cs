@@ -14,7 +14,9 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
     /// <summary>Reads a line. Returns null if the user exits with Ctrl+D.</summary>
     public string? Read()
     {
-        (text, cursor, historyIndex) = ("", 0, history.Count);
+        text = "";
+cursor = 0;
+historyIndex = history.Count;
         while (true)
         {
             Draw();
@@ -35,7 +37,8 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
 
     private string AcceptLine()
     {
-        (cursor, var line) = (text.Length, text.Trim());
+        cursor = text.Length;
+var line = text.Trim();
         Draw();
         terminal.Out.WriteLine();
         if (line.Length > 0 && (history.Count == 0 || history[^1] != line)) history.Add(line);
@@ -70,7 +73,9 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
             case ConsoleKey.L: terminal.Out.Write("\u001b[H\u001b[2J"); break;
             case ConsoleKey.C:
                 terminal.Out.WriteLine("^C");
-                (text, cursor, historyIndex) = ("", 0, history.Count);
+                text = "";
+cursor = 0;
+historyIndex = history.Count;
                 break;
         }
     }
@@ -83,9 +88,17 @@ internal sealed class LineEditor(Terminal terminal, IKeyboard keys, string promp
         cursor = text.Length;
     }
 
-    private void Insert(string more) => (text, cursor) = (text.Insert(cursor, more), cursor + more.Length);
+    private void Insert(string more) 
+{
+text = text.Insert(cursor, more);
+cursor = cursor + more.Length;
+}
 
-    private void Cut(int from, int to) => (text, cursor) = (text.Remove(from, to - from), from);
+    private void Cut(int from, int to) 
+{
+text = text.Remove(from, to - from);
+cursor = from;
+}
 
     private void Complete()
     {

@@ -25,7 +25,8 @@ internal static class PbmVerb
                 var given = GetCommandWords(parsed, options);
                 var host = given.Count > 0 && given[0].Contains(':') ? given[0] : null;
                 using var named = host is null ? null : options.Open(parsed, [host.Contains("://", StringComparison.Ordinal) ? host : "http://" + host]);
-                var (at, command) = (named ?? session, host is null ? given : given[1..]);
+                var at = named ?? session;
+var command = host is null ? given : given[1..];
                 if (command.Count > 0) await new OpsCommandClient(at.Api).RunAsync(string.Join(' ', command.Select(QuoteIfNeeded)), at.Terminal.Out, cancel);
                 else if (at.Terminal is { CanPrompt: true, OutIsTerminal: true }) await PromptAsync(at, cancel);
                 else await RunLinesAsync(at, cancel);

@@ -27,7 +27,8 @@ internal static class StatusVerb
 
     private static async Task<Report> ReadAsync(Session session, CancellationToken cancel)
     {
-        var (api, findings) = (session.Api, (await ServerFindings.ReadAsync(session, cancel)).Rows);
+        var api = session.Api;
+var findings = (await ServerFindings.ReadAsync(session, cancel)).Rows;
         if (findings is [{ Check: "endpoint", Status: CheckRow.Fail } unreachable]) throw Failure.Unreachable(unreachable.Cause);
         if (findings.Exists(finding => finding is { Check: "scheduler", Status: CheckRow.Fail })) return new(api.Connection.Endpoint, findings, null, null);
 
@@ -63,7 +64,8 @@ internal static class StatusVerb
             var away = cluster.Awaited ?? [];
             var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
             facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{(removed == 0 ? "" : $", {removed} more away")}");
-            var (running, queued) = (cluster.Members.Sum(node => node.Running ?? 0), cluster.Members.Sum(node => node.Queued ?? 0));
+            var running = cluster.Members.Sum(node => node.Running ?? 0);
+var queued = cluster.Members.Sum(node => node.Queued ?? 0);
             var waiting = report.Waiting == 0 ? "" : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
             var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");

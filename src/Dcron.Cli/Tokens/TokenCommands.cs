@@ -50,7 +50,8 @@ internal static class TokenCommands
 
     private static Verb Revoke(GlobalOptions options)
     {
-        var (name, consent) = (new Argument<string>("token") { Description = "Token name, token ID, or the token itself." }, new Confirmation());
+        var name = new Argument<string>("token") { Description = "Token name, token ID, or the token itself." };
+var consent = new Confirmation();
         return new Verb(
             "revoke",
             "Revokes a token immediately, and closes its sessions and open connections.",

@@ -55,7 +55,8 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
 
     private byte[] EncodeFields(MessageDescriptor type, IEnumerable<JsonProperty> members, string path) => WriteToArray(output =>
     {
-        var (fields, given) = (type.Fields.InDeclarationOrder(), new Dictionary<IDescriptor, string>());
+        var fields = type.Fields.InDeclarationOrder();
+var given = new Dictionary<IDescriptor, string>();
         foreach (var member in members)
         {
             var at = $"{path}.{member.Name}";
@@ -94,7 +95,8 @@ internal sealed class JsonToProtobuf(TypeRegistry types)
     private void Write(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
     {
         // Numbers may be quoted.
-        var (text, isText) = (json.ToString(), json.ValueKind == JsonValueKind.String);
+        var text = json.ToString();
+var isText = json.ValueKind == JsonValueKind.String;
         output.WriteTag(field.FieldNumber, ProtobufToJson.WireTypeOf(field));
         switch (field.FieldType)
         {

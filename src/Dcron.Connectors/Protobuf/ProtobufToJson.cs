@@ -47,7 +47,8 @@ internal sealed class ProtobufToJson(TypeRegistry types)
         using var input = bytes.CreateCodedInput();
         while (input.ReadTag() is not 0 and var tag)
         {
-            var (field, wire) = (type.FindFieldByNumber(GetTagFieldNumber(tag)), GetTagWireType(tag));
+            var field = type.FindFieldByNumber(GetTagFieldNumber(tag));
+var wire = GetTagWireType(tag);
             if (field is { FieldType: FieldType.Group } && wire == WireType.StartGroup)
             {
                 var start = (int)input.Position;

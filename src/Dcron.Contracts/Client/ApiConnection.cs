@@ -27,7 +27,9 @@ public sealed class ApiConnection : IDisposable
     public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
     {
         if (endpoints.Count == 0) throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
-        (this.endpoints, this.timeout, this.translate) = (new EndpointFailover(endpoints, timeout), timeout, translate);
+        this.endpoints = new EndpointFailover(endpoints, timeout);
+this.timeout = timeout;
+this.translate = translate;
         http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
     }
@@ -89,7 +91,8 @@ public sealed class ApiConnection : IDisposable
         string path, int? limit, [EnumeratorCancellation] CancellationToken cancel, Func<T, bool>? wanted = null)
         where T : class
     {
-        var (left, cursor) = (limit ?? int.MaxValue, "");
+        var left = limit ?? int.MaxValue;
+var cursor = "";
         while (left > 0)
         {
             var query = Query.Build(("limit", $"{Math.Min(left, MaxPageSize)}"), ("cursor", cursor.Length == 0 ? null : cursor));
@@ -205,7 +208,8 @@ public sealed class ApiConnection : IDisposable
     private Exception CreateResponseError(int status, byte[] body)
     {
         if (status < 400) return UnavailableError($"returned a redirect ({status}); it does not seem to be a Dcron node.");
-        var (problem, details) = (Parse(body) ?? default, new List<string>());
+        var problem = Parse(body) ?? default;
+var details = new List<string>();
         if (problem.FindMember("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
             foreach (var field in errors.EnumerateObject())

@@ -34,11 +34,13 @@ internal sealed class EndpointFailover : HttpMessageHandler
 
     protected override async Task<HttpResponseMessage> SendAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
-        var (path, first) = (request.RequestUri!.PathAndQuery, current);
+        var path = request.RequestUri!.PathAndQuery;
+var first = current;
         for (var tried = 1; ; tried++)
         {
             var index = current = (first + tried - 1) % endpoints.Count;
-            (request.RequestUri, request.Headers.Authorization) = (new Uri(endpoints[index].DisplayAddress + path), endpoints[index].Authorization);
+            request.RequestUri = new Uri(endpoints[index].DisplayAddress + path);
+request.Headers.Authorization = endpoints[index].Authorization;
             try
             {
                 return await SendToAsync(clients[index], request, cancellationToken);

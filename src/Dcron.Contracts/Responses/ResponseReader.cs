@@ -39,7 +39,8 @@ public static class ResponseReader
         var types = type.GetGenericArguments();
         if (types is [var itemType])
         {
-            var (items, index) = (Array.CreateInstance(itemType, IsMissing(json) ? 0 : json.GetArrayLength()), 0);
+            var items = Array.CreateInstance(itemType, IsMissing(json) ? 0 : json.GetArrayLength());
+var index = 0;
             if (items.Length == 0) return items;
             foreach (var item in json.EnumerateArray()) items.SetValue(Read(item, itemType), index++);
             return items;
@@ -65,7 +66,8 @@ public static class ResponseReader
 
     private static object ReadRecord(JsonElement json, Type type)
     {
-        var (record, members) = (RuntimeHelpers.GetUninitializedObject(type), Members.GetOrAdd(type, DiscoverMembers));
+        var record = RuntimeHelpers.GetUninitializedObject(type);
+var members = Members.GetOrAdd(type, DiscoverMembers);
         foreach (var (name, field, hasDefault) in members)
         {
             var value = !IsMissing(json) && json.TryGetProperty(name, out var found) ? found : default;
@@ -82,7 +84,8 @@ public static class ResponseReader
 
     private static Member[] DiscoverMembers(Type type)
     {
-        var (members, nullability) = (new List<Member>(), new NullabilityInfoContext());
+        var members = new List<Member>();
+var nullability = new NullabilityInfoContext();
         foreach (var property in type.GetProperties())
         {
             var field = property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic);

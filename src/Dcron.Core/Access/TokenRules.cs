@@ -51,7 +51,8 @@ public static class TokenRules
 
     private static TokenDecision Create(TokenState state, TokenCommand.Create asked, DateTimeOffset now)
     {
-        var (by, request) = (asked.By, asked.Wish);
+        var by = asked.By;
+var request = asked.Wish;
         var holder = new Caller(CallerKind.Token, request.Name, request.Role, request.Labels) { Subject = asked.Id };
         if (!by.HasAllRightsOf(holder))
             return Refuse(TokenFault.Denied,

@@ -34,7 +34,8 @@ public static class AlertWords
     /// <param name="subject">The text that names the jobs or nodes.</param>
     public static string Headline(Alert alert, string subject, bool isPlural)
     {
-        var (job, node) = (subject, isPlural ? subject : "Node " + subject);
+        var job = subject;
+var node = isPlural ? subject : "Node " + subject;
         var (are, were, have, their) = isPlural ? ("are", "were", "have", "their") : ("is", "was", "has", "its");
         if (alert.IsClosed) return $"The alerts of {job} were closed";
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch

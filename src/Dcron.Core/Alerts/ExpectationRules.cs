@@ -20,7 +20,8 @@ public static class ExpectationRules
     public static DateTimeOffset? FindLastDeadline(JobDefinition job, DateTimeOffset now)
     {
         if (job.Expect.DoneBy is not { } time) return null;
-        var (at, zone) = (DayTime.LastOccurrence(time, GetDeadlineZone(job), now), TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc);
+        var at = DayTime.LastOccurrence(time, GetDeadlineZone(job), now);
+var zone = TimeZones.Find(GetDeadlineZone(job)) ?? TimeZoneInfo.Utc;
         var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
         if (zone.GetUtcOffset(at) <= offsetBefore) return at;
 
@@ -97,7 +98,8 @@ public static class ExpectationRules
     /// <summary>For each SLA, the deciding run and a description of its breach, which is null if the SLA is met.</summary>
     internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> EvaluateRuns(JobAlertFacts job)
     {
-        var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());
+        var expect = job.Definition.Expect;
+var runs = job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList();
         if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)
         {
             var what = start.Length is null ? "it has not started" : $"it started {FormatDuration(start.Delay!.Value)} late";

@@ -15,7 +15,12 @@ public sealed class JobIncidents
     private readonly List<Alert> raised = [];
     private Watch watch;
 
-    private JobIncidents(JobAlertFacts job, Watch watch, DateTimeOffset now) => (this.job, this.watch, this.now) = (job, watch, now);
+    private JobIncidents(JobAlertFacts job, Watch watch, DateTimeOffset now) 
+{
+this.job = job;
+this.watch = watch;
+this.now = now;
+}
 
     private TimeSpan Damping => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
 

@@ -18,7 +18,10 @@ internal sealed class NoticeLedger
 
     public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
-        (this.state, this.policy, this.now, forgotten) = (state, policy, now, [.. found.Forgotten]);
+        this.state = state;
+this.policy = policy;
+this.now = now;
+forgotten = [.. found.Forgotten];
         foreach (var key in forgotten.Where(state.Watches.ContainsKey)) changed[key] = MergeStoredState(state.Watches[key] with { Open = [] });
         foreach (var watch in found.Watches) changed[watch.Key] = MergeStoredState(watch);
         forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));

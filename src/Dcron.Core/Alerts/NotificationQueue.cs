@@ -11,7 +11,12 @@ public sealed class NotificationQueue
     private readonly AlertChannel channel;
     private readonly string to;
 
-    private NotificationQueue(AlertState state, AlertChannel channel, string to) => (this.state, this.channel, this.to) = (state, channel, to);
+    private NotificationQueue(AlertState state, AlertChannel channel, string to) 
+{
+this.state = state;
+this.channel = channel;
+this.to = to;
+}
 
     /// <param name="inFlight">The IDs of in-flight deliveries. Their queues are left unchanged.</param>
     public static AlertEntry Revise(AlertState state, AlertPolicy policy, IReadOnlySet<string> inFlight, DateTimeOffset now)

@@ -24,7 +24,8 @@ public static class Reminders
         if (due.Count + missed.Count == 0) return new AlertEntry();
 
         // Reuse the alert from the history, which has its output. If it was trimmed or its job was relabelled, add it again.
-        var (newId, history) = (state.CreateIdGenerator(now), state.Alerts.Values.ToLookup(GetAlertKey));
+        var newId = state.CreateIdGenerator(now);
+var history = state.Alerts.Values.ToLookup(GetAlertKey);
         var alerts = due.Select(one => one.Alert).DistinctBy(GetAlertKey)
             .ToDictionary(GetAlertKey, alert => history[GetAlertKey(alert)].LastOrDefault(alert.HasSameAudience) ?? alert with { Id = newId() });
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);

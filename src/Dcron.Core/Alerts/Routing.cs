@@ -23,7 +23,8 @@ public static class Routing
     public static AlertEntry Route(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.IsEmpty) return found;
-        var (newId, ledger) = (state.CreateIdGenerator(now), new NoticeLedger(state, found, policy, now));
+        var newId = state.CreateIdGenerator(now);
+var ledger = new NoticeLedger(state, found, policy, now);
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
         List<AlertRoute> routes =
             [.. from channel in policy.Channels from alert in raised where ledger.TryRecordNotification(alert, channel) from route in GetRoutes(channel, alert) select route];

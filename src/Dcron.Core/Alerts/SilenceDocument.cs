@@ -15,7 +15,8 @@ public static class SilenceDocument
     /// <returns>A silence without an ID or creation time. It is invalid if there are problems.</returns>
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems)
     {
-        var (found, silence) = (new JobDocumentProblems(), new Silence("", default, default, "", ""));
+        var found = new JobDocumentProblems();
+var silence = new Silence("", default, default, "", "");
         if (JobDocumentObject.Open(root, "", found, $$"""{"jobs": ["backup"], "until": "{{UntilExample}}"}""") is { } document)
         {
             var labels = document.ReadMap("labels", Silence.MaxFilters, JobLabel.ValueRule, """{"team": "web"}""", _ => null);

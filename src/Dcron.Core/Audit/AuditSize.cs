@@ -21,14 +21,16 @@ public static class AuditSize
     /// <summary>Splits entries, in order, into batches that are limited by count and size.</summary>
     public static IEnumerable<List<AuditEntry>> SplitIntoBatches(IEnumerable<AuditEntry> entries, int maxCount)
     {
-        var (batch, bytes) = (new List<AuditEntry>(), 0);
+        var batch = new List<AuditEntry>();
+var bytes = 0;
         foreach (var entry in entries)
         {
             batch.Add(entry);
             bytes += Encoding.UTF8.GetByteCount(AuditJson.ToText(entry));
             if (batch.Count < maxCount && bytes < BatchBytes) continue;
             yield return batch;
-            (batch, bytes) = ([], 0);
+            batch = [];
+bytes = 0;
         }
 
         if (batch.Count > 0) yield return batch;

@@ -57,7 +57,9 @@ public sealed class ChangeHistory
                 && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
             : change.Header.Id == asked.Id);
         if (found is null) return new ChangeAnswer([]);
-        var (page, bytes, next) = (new List<RecordedStep>(), 0, asked.WithSteps ? asked.From : found.Steps.Count);
+        var page = new List<RecordedStep>();
+var bytes = 0;
+var next = asked.WithSteps ? asked.From : found.Steps.Count;
         for (; next < found.Steps.Count; next++)
         {
             if (found.Steps[next] is not { State: StepState.Applied } step) continue;
@@ -75,7 +77,8 @@ public sealed class ChangeHistory
 
     private void Apply(ChangeUpdate update, DateTimeOffset now)
     {
-        var (header, position) = (update.Header, changes.FindLastIndex(one => one.Header.Id == update.Header.Id));
+        var header = update.Header;
+var position = changes.FindLastIndex(one => one.Header.Id == update.Header.Id);
         var change = position >= 0 ? changes[position] : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
         // A change's visibility depends on its author's permissions, so only the author may add to it.
         var author = change.Header.Caller;

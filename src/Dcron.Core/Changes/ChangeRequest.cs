@@ -53,7 +53,8 @@ public sealed record ChangeRequest(string Action)
 
     private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
     {
-        var (word, note) = (new TextRule(256), new TextRule(int.MaxValue, Lines: true, Empty: true));
+        var word = new TextRule(256);
+var note = new TextRule(int.MaxValue, Lines: true, Empty: true);
         if (document.ReadString("action", word) is not { } action || !RightsByAction.ContainsKey(action))
         {
             document.AddProblem("action", $"must be one of {string.Join(", ", RightsByAction.Keys)}", "edit");
@@ -99,7 +100,8 @@ public sealed record ChangeRequest(string Action)
             else document.AddProblem($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyInvalid(name)}", "backup");
         }
 
-        var (search, text) = (document.ReadString("q", new TextRule(1000, "backup")), document.ReadString("label", new TextRule(1200, "team=billing")));
+        var search = document.ReadString("q", new TextRule(1000, "backup"));
+var text = document.ReadString("label", new TextRule(1200, "team=billing"));
         JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
         if (text is not null && label is null) document.AddProblem("label", "must be name=value", "team=billing");
         if (search?.Trim() is "") document.AddProblem("q", "must not be blank", "backup");

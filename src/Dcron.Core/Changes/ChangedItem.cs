@@ -95,7 +95,8 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     {
         if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, UnknownStateConflict);
         var first = JsonNode.Parse(Steps[0].Data)!;
-        var (earlier, made) = (RecordedStep.ReadPause(first["before"]), RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]));
+        var earlier = RecordedStep.ReadPause(first["before"]);
+var made = RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]);
         ChangeStep.Hold hold = Target switch
         {
             StepTarget.JobPause => new ChangeStep.JobPause(JobId.Of(Name), earlier),
@@ -108,7 +109,8 @@ public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<
     private (T? Wanted, string? Conflict) Revert<T>(T? present, Func<T, string> write, Reader<T> read)
         where T : class
     {
-        var (state, kept) = (present, new List<string>());
+        var state = present;
+var kept = new List<string>();
         foreach (var step in OwnSteps.Reverse())
         {
             switch (step.Action)

@@ -60,8 +60,10 @@ public sealed class Forecast
 
     private void CompareJob(JobId job)
     {
-        var (was, will) = (before.FindEntry(job), after.FindEntry(job));
-        var (old, runs) = (before.GetRuns(was), after.GetRuns(will));
+        var was = before.FindEntry(job);
+var will = after.FindEntry(job);
+        var old = before.GetRuns(was);
+var runs = after.GetRuns(will);
         if (was?.Nodes.Count > 0 && will?.Nodes.Count == 0) AddImpact(ImpactKind.LosesNode, old?.Length ?? 0, new(job, FirstOrNull(old), null));
         else if (was?.Nodes.Count == 0 && will?.Nodes.Count > 0) AddImpact(ImpactKind.GainsNode, runs?.Length ?? 0, new(job, null, FirstOrNull(runs)));
         else if (old is null || runs is null) AddImpact(ImpactKind.Uncounted, 0, new(job, null, null));

@@ -24,7 +24,10 @@ public sealed record ForecastInput(
     /// <summary>Simulates the steps. As in a real change, a step is skipped if its job has been modified since.</summary>
     public ForecastInput WithStepsApplied(IEnumerable<ChangeStep> steps)
     {
-        var (jobs, nodes, calendars, pauses) = (Jobs.ToDictionary(), Nodes, Calendars, Pauses);
+        var jobs = Jobs.ToDictionary();
+var nodes = Nodes;
+var calendars = Calendars;
+var pauses = Pauses;
         foreach (var step in steps)
         {
             switch (step)

@@ -30,7 +30,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     /// <summary>Jobs that already have the requested values get no step.</summary>
     public static Proposal Edit(IEnumerable<JobView> jobs, JobEdit edit)
     {
-        var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
+        var steps = new List<ChangeStep>();
+var left = new List<Remark>();
         foreach (var job in jobs.Select(view => view.Definition))
         {
             if (WatchedJobs.WhyReadOnly(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
@@ -44,7 +45,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     /// <summary>Jobs that are already paused for at least as long keep their pause and its reason.</summary>
     public static Proposal Pause(IEnumerable<JobView> jobs, string reason, string by, DateTimeOffset? until)
     {
-        var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
+        var steps = new List<ChangeStep>();
+var left = new List<Remark>();
         foreach (var job in jobs)
         {
             if (Pauses.WhyKept(job.Pause, until) is { } kept) left.Add(new Remark(job.Definition.Name.Value, kept));
@@ -59,7 +61,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     /// <summary>Jobs of watched crontabs are left out, because no undo could restore them.</summary>
     public static Proposal Delete(IEnumerable<JobView> jobs)
     {
-        var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
+        var steps = new List<ChangeStep>();
+var left = new List<Remark>();
         foreach (var job in jobs.Select(view => view.Definition))
         {
             if (WatchedJobs.WhyNoDelete(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));

@@ -60,7 +60,8 @@ public sealed record RecordedStep(StepTarget Target, string Name, StepAction Act
     /// <summary>Predicts the steps that a command will cause, given the job's current state.</summary>
     public static IReadOnlyList<RecordedStep> PredictSteps(JobCommand command, JobView? present)
     {
-        var (name, own) = (command.Job.Value, Holds.FromJob(present));
+        var name = command.Job.Value;
+var own = Holds.FromJob(present);
         return (command, present) switch
         {
             (JobCommand.Put put, null) => [ForCreation(put)],

@@ -26,12 +26,16 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     public static Spread Compute(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
     {
         var outlook = new ForecastWindow(situation, from.AddMinutes(-MinutesPerHour).AddTicks(-1), from.AddMinutes(CurveMinutes).AddTicks(-1), DuePlan.MaxDueTimes);
-        var (load, joined) = (new Load(), FindJobsUpstreamOfJoins(situation));
-        var (movable, left) = (new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>(), new List<Remark>());
-        var (unknown, uncounted) = (0, 0);
+        var load = new Load();
+var joined = FindJobsUpstreamOfJoins(situation);
+        var movable = new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>();
+var left = new List<Remark>();
+        var unknown = 0;
+var uncounted = 0;
         foreach (var view in jobs.Where(view => view.Definition.Schedule is not AfterSchedule))
         {
-            var (job, runs) = (view.Definition, outlook.GetRuns(outlook.FindEntry(view.Definition.Name)));
+            var job = view.Definition;
+var runs = outlook.GetRuns(outlook.FindEntry(view.Definition.Name));
             if (runs is null) uncounted++;
             if (runs is null or []) continue;
             var length = MedianDuration(view);
@@ -47,7 +51,8 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
             else movable.Add((job, busy, minute, MaxDelayMinutes(minute, first, takes)));
         }
 
-        var (before, steps) = (load.Curve, new List<ChangeStep>());
+        var before = load.Curve;
+var steps = new List<ChangeStep>();
         foreach (var one in movable) load.Add(one.Busy, 0, -1);
         foreach (var (job, busy, minute, room) in movable.OrderByDescending(one => one.Busy.Length).ThenBy(one => one.Room).ThenBy(one => one.Job.Name))
         {
@@ -127,7 +132,8 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         /// <summary>The distinct minutes in which a job is running.</summary>
         public static int[] GetBusyMinutes(List<int> starts, int length)
         {
-            var (busy, minute) = (new List<int>(), -MinutesPerHour);
+            var busy = new List<int>();
+var minute = -MinutesPerHour;
             foreach (var start in starts)
                 for (minute = Math.Max(minute, start); minute < Math.Min(start + length, CurveMinutes); minute++) busy.Add(minute);
             return [.. busy];

@@ -15,7 +15,9 @@ internal sealed class StoredChange
 
     public StoredChange(SavedChange saved)
     {
-        (summary, LastStepAt, reportedAt) = (saved.Summary, saved.LastStepAt, saved.ReportedAt);
+        summary = saved.Summary;
+LastStepAt = saved.LastStepAt;
+reportedAt = saved.ReportedAt;
         foreach (var step in saved.Steps) Add(step);
     }
 
@@ -44,22 +46,30 @@ internal sealed class StoredChange
 
     public void Apply(ChangeUpdate update, DateTimeOffset now)
     {
-        if (!update.Steps.IsEmpty) (LastStepAt, summary) = (update.Header.At, summary with { PrecedesGap = false });
+        if (!update.Steps.IsEmpty) {
+LastStepAt = update.Header.At;
+summary = summary with { PrecedesGap = false };
+}
         foreach (var step in update.Steps) Add(step);
         foreach (var id in update.Withdrawn) CloseStep(id, StepState.Withdrawn);
         foreach (var id in update.Reverted) CloseStep(id, StepState.Reverted);
         if (stepBytes > ChangeHistory.MaxChangeBytes) DiscardSteps();
-        if (update.Doing is { } doing) (summary, reportedAt) = (summary with { Doing = doing }, now);
+        if (update.Doing is { } doing) {
+summary = summary with { Doing = doing };
+reportedAt = now;
+}
         if (update.Undoing is not { } undoing || (undoing.RunId != summary.Undoing?.RunId && !Summarize(now).CanUndo)) return;
         var isPartly = summary.IsPartlyReverted || undoing.Refused.Any(remark => remark.IsPartial);
-        (summary, reportedAt) = (summary with { Undoing = undoing, IsPartlyReverted = isPartly }, now);
+        summary = summary with { Undoing = undoing, IsPartlyReverted = isPartly };
+reportedAt = now;
     }
 
     private void Add(RecordedStep step)
     {
         if (summary.IsTooLarge || !positions.TryAdd(step.Id, steps.Count)) return;
         steps.Add(step);
-        (stepBytes, isCounted) = (stepBytes + step.Bytes, false);
+        stepBytes = stepBytes + step.Bytes;
+isCounted = false;
         if (step.State != StepState.Withdrawn) liveSteps++;
     }
 
@@ -68,7 +78,8 @@ internal sealed class StoredChange
     {
         if (!positions.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step) return;
         steps[position] = step with { State = state, Data = "" };
-        (stepBytes, isCounted) = (stepBytes - step.Bytes + steps[position].Bytes, false);
+        stepBytes = stepBytes - step.Bytes + steps[position].Bytes;
+isCounted = false;
         if (state == StepState.Withdrawn) liveSteps--;
         else summary = summary.IsPartlyReverted ? summary : summary with { IsPartlyReverted = true };
     }

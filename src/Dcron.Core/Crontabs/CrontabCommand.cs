@@ -39,7 +39,8 @@ internal static partial class CrontabCommand
 
     private static bool HasUnclosedQuoteOrBracket(string command)
     {
-        var (quote, brackets) = ('\0', 0);
+        var quote = '\0';
+var brackets = 0;
         for (var i = 0; i < command.Length; i++)
         {
             var c = command[i];

@@ -26,7 +26,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
     {
         if (line != lastCommentLine + 1) disabledLine = null;
         lastCommentLine = line;
-        var (text, mark) = (comment.TrimStart('#', ' ', '\t'), DirectivePattern().Match(comment));
+        var text = comment.TrimStart('#', ' ', '\t');
+var mark = DirectivePattern().Match(comment);
         if (comment.StartsWith(AnsiblePrefix, StringComparison.Ordinal))
         {
             // Old Ansible releases write "None" for a task without a name.
@@ -34,7 +35,8 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
         else if (mark is { Success: true, Index: 0 })
         {
-            (pendingLine, disabledLine) = (line, null);
+            pendingLine = line;
+disabledLine = null;
             // Imports ignore other spellings for compatibility: reading a name from them would import existing jobs a second time.
             if (file is null && !ExactDirectivePattern().IsMatch(comment)) Warn("the directive is ignored: an import needs the exact spelling '# dcron:'");
             else ApplyDirectives(comment[mark.Length..]);
@@ -43,7 +45,9 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         {
             // Its name and "once" must not pass to the line below.
             if (pendingLine is not null) disabledLine = line;
-            (directives, ansibleName, pendingLine) = (CrontabDirectives.None, null, null);
+            directives = CrontabDirectives.None;
+ansibleName = null;
+pendingLine = null;
         }
         else if (mark.Success && mark.Index > comment.Length - text.Length && char.IsWhiteSpace(comment[mark.Index - 1]) && !IsDisabledLine(text))
         {
@@ -61,7 +65,10 @@ internal sealed partial class CrontabComments(WatchedFile? file, Action<int, Cro
         }
 
         var taken = (directives, directives.Name ?? ansibleName);
-        (directives, ansibleName, pendingLine, disabledLine) = (CrontabDirectives.None, null, null, null);
+        directives = CrontabDirectives.None;
+ansibleName = null;
+pendingLine = null;
+disabledLine = null;
         return taken;
     }
 

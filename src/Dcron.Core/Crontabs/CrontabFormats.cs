@@ -49,7 +49,9 @@ internal static partial class CrontabFormats
                 count[(int)(readsFlags && IsAccountWithFlags(SkipSixthField(rest)) ? FormatEvidence.Account : Classify(SkipSixthField(rest)))]++;
         }
 
-        var (commands, accounts, either) = (count[(int)FormatEvidence.Command], count[(int)FormatEvidence.Account], count[(int)FormatEvidence.Either]);
+        var commands = count[(int)FormatEvidence.Command];
+var accounts = count[(int)FormatEvidence.Account];
+var either = count[(int)FormatEvidence.Either];
         if (commands + accounts > 0) return accounts >= commands ? CrontabFormat.System : CrontabFormat.User;
         return headed ?? (either > 0 ? CrontabFormat.Unclear : CrontabFormat.User);
     }

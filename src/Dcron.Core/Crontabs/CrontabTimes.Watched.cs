@@ -47,7 +47,9 @@ internal static partial class CrontabTimes
         foreach (var item in field.Split(','))
         {
             if (CronItemPattern().Match(item) is not { Success: true } shape) return null;
-            var (first, last, step) = (shape.Groups["from"], shape.Groups["to"], shape.Groups["step"]);
+            var first = shape.Groups["from"];
+var last = shape.Groups["to"];
+var step = shape.Groups["step"];
             var from = first.Success ? ParseValue(first.Value, index) : low;
             var to = last.Success ? ParseValue(last.Value, index) : first.Success ? from : high;
             if (!(from >= low && from <= high && to >= low && to <= high)) return null;

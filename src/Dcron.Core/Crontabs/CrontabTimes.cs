@@ -63,7 +63,11 @@ internal static partial class CrontabTimes
 
     private static string JoinEitherDay(string[] fields)
     {
-        var (minute, hour, day, month, weekday) = (fields[0], fields[1], fields[2], fields[3], fields[4]);
+        var minute = fields[0];
+var hour = fields[1];
+var day = fields[2];
+var month = fields[3];
+var weekday = fields[4];
         return $"{minute} {hour} {day} {month} * {UnionSchedule.Separator} {minute} {hour} * {month} {weekday}";
     }
 

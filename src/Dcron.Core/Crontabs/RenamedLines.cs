@@ -11,7 +11,9 @@ public static class RenamedLines
     /// <summary>Maps each renamed line to its previous job. Unchanged lines are paired first, in file order.</summary>
     public static Dictionary<JobId, JobId> Match(IEnumerable<JobDefinition> removed, IEnumerable<JobDefinition> added)
     {
-        var (earlier, before, after) = (new Dictionary<JobId, JobId>(), removed.OrderBy(line => line.Crontab!.Line).ToList(), added.ToList());
+        var earlier = new Dictionary<JobId, JobId>();
+var before = removed.OrderBy(line => line.Crontab!.Line).ToList();
+var after = added.ToList();
         PairBy(line => line.Crontab!.Digest);
         PairBy(GetUserAndCommand);
         return earlier;

@@ -43,7 +43,8 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
     {
         foreach (var range in content.Split((byte)'\n'))
         {
-            (lineNumber, extraFieldsHint) = (lineNumber + 1, null);
+            lineNumber = lineNumber + 1;
+extraFieldsHint = null;
             var bytes = content[range].TrimStart(" \t"u8);
             if (bytes.IsEmpty) continue;
             if (lineNumber > MaxFileLines)
@@ -202,7 +203,9 @@ internal sealed class WatchedCrontabParser(WatchedFile file, WatchedFileState me
             return new WatchedParseResult([], [.. notes], memory, IsIgnored: true) { Hints = [.. hints.Distinct()] };
 
         var joined = WatchedIdentity.MergeOnceLines(entries);
-        var (lines, known, names) = (new List<WatchedLine>(), new List<KnownLine>(), new HashSet<(string, string)>());
+        var lines = new List<WatchedLine>();
+var known = new List<KnownLine>();
+var names = new HashSet<(string, string)>();
         foreach (var (entry, identity) in joined.Zip(WatchedIdentity.Assign(joined, file, memory.Lines)))
         {
             lineNumber = entry.Line;

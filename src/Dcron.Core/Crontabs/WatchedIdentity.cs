@@ -26,7 +26,8 @@ internal static class WatchedIdentity
         for (var i = 0; i < lines.Length; i++)
         {
             if (lines[i].Key.Length > 0) continue;
-            var (account, basis) = (entries[i].Account, GetKeyBasis(entries[i], file));
+            var account = entries[i].Account;
+var basis = GetKeyBasis(entries[i], file);
             var counter = counters.GetValueOrDefault((account, basis));
             while (!taken.Add((account, Hash(basis, $"{counter}")))) counter++;
             counters[(account, basis)] = counter;

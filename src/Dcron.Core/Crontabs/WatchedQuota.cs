@@ -14,12 +14,14 @@ public static class WatchedQuota
         var byName = new Dictionary<JobId, WatchedLine>();
         foreach (var (file, lines) in files)
         {
-            var (count, size) = (0.0, 0.0);
+            var count = 0.0;
+var size = 0.0;
             foreach (var line in lines)
             {
                 if (byName.TryAdd(line.Job.Name, line))
                 {
-                    (count, size) = (count + 1, size + SizeOf(line));
+                    count = count + 1;
+size = size + SizeOf(line);
                     ranked.Add((line, !file.IsOwnedByRoot, Math.Max(count / WatchedCrontabs.MaxLines, size / WatchedCrontabs.MaxBytes)));
                 }
                 else if (byName[line.Job.Name].Job.Crontab is { } first && first.Digest != line.Job.Crontab!.Digest)
@@ -29,7 +31,9 @@ public static class WatchedQuota
             }
         }
 
-        var (admitted, cut, bytes) = (new HashSet<JobId>(), new HashSet<string>(), 0L);
+        var admitted = new HashSet<JobId>();
+var cut = new HashSet<string>();
+var bytes = 0L;
         foreach (var (line, _, _) in ranked.OrderBy(each => each.IsUsers).ThenBy(each => each.Share))
         {
             var source = line.Job.Crontab!;

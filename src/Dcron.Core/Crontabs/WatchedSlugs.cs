@@ -37,7 +37,8 @@ internal static partial class WatchedSlugs
     private static string? FindProgramName(string part)
     {
         var words = part.Split([' ', '\t', '(', ')'], StringSplitOptions.RemoveEmptyEntries);
-        var (valued, awaitsLockFile) = ("", false);
+        var valued = "";
+var awaitsLockFile = false;
         for (var i = 0; i < words.Length; i++)
         {
             var word = words[i];
@@ -47,7 +48,10 @@ internal static partial class WatchedSlugs
             else if (awaitsLockFile) awaitsLockFile = false;
             else if (SetupCommands.Contains(name)) return null;
             else if (Wrappers.TryGetValue(name.AsSpan().TrimEnd("0123456789.").ToString(), out var options))
-                (valued, awaitsLockFile) = (options, name == "flock");
+                {
+valued = options;
+awaitsLockFile = name == "flock";
+}
             else return TaskRunners.Contains(name) && words.ElementAtOrDefault(i + 1) is [not '-', ..] task ? $"{name}-{task}" : name;
         }
 

@@ -17,7 +17,8 @@ public sealed class CalendarCatalogue
 
     private CalendarCatalogue(long version, ImmutableSortedDictionary<CalendarId, CalendarDefinition> all)
     {
-        (Version, All) = (version, all);
+        Version = version;
+All = all;
         blackouts = [.. all.Values.Where(c => c.Blackout is not null)];
     }
 

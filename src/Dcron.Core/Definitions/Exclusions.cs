@@ -23,7 +23,9 @@ public sealed class Exclusions
     /// <param name="calendars">The calendars that apply to the job, starting with those that it names.</param>
     internal Exclusions(JobDefinition job, ImmutableArray<CalendarDefinition> calendars)
     {
-        (jobZone, movesDueTimes, Calendars) = (job.Schedule.TimeZone, job.OnExcluded == OnExcluded.Next, calendars);
+        jobZone = job.Schedule.TimeZone;
+movesDueTimes = job.OnExcluded == OnExcluded.Next;
+Calendars = calendars;
         zone = GetZoneClock(jobZone);
         sameZoneCalendars = [.. calendars.Where(UsesJobZone)];
         otherZoneCalendars = [.. calendars.Where(c => !UsesJobZone(c)).Select(c => (c, GetZoneClock(c.TimeZone)))];
@@ -99,7 +101,8 @@ public sealed class Exclusions
     // The first due time on a day, including those moved from the excluded days before it.
     private DateTimeOffset? FirstDueOn(DateOnly day, Schedule schedule, DateTimeOffset after)
     {
-        var (start, end) = (StartOfDay(day), StartOfDay(day.AddDays(1)));
+        var start = StartOfDay(day);
+var end = StartOfDay(day.AddDays(1));
         var own = schedule.Next(after < start ? start.AddTicks(-1) : after);
         var first = own < end ? own : null;
         if (WhyDayExcluded(day) is not null) return first;
@@ -119,7 +122,8 @@ public sealed class Exclusions
     // For each part of the day with a constant UTC offset, yields the first due time of day that is not before `least`.
     private IEnumerable<long> FirstDueTimesOfDay(DateOnly day, Schedule schedule, long least)
     {
-        var (midnight, next) = (MidnightTicks(day), MidnightTicks(day.AddDays(1)));
+        var midnight = MidnightTicks(day);
+var next = MidnightTicks(day.AddDays(1));
         var stretch = zone.GetPeriodAt(zone.ToUtcTicks(midnight));
         while (true)
         {

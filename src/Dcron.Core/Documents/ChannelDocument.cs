@@ -17,7 +17,8 @@ public static class ChannelDocument
     /// <summary>The values by <see cref="ChannelField.Name"/>. An empty string or array gives an empty value.</summary>
     public static ImmutableSortedDictionary<string, string> Read(JsonElement json, out IReadOnlyList<Problem> problems)
     {
-        var (found, values) = (new JobDocumentProblems(), ChannelField.NoValues);
+        var found = new JobDocumentProblems();
+var values = ChannelField.NoValues;
         if (JobDocumentObject.Open(json, "", found, """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""") is { } root)
         {
             var smtp = root.ReadObject("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
@@ -34,7 +35,8 @@ public static class ChannelDocument
     /// <summary>A value that does not fit its field's type is written as a string, which <see cref="Read"/> rejects.</summary>
     public static JsonElement Write(ImmutableSortedDictionary<string, string> values)
     {
-        var (buffer, fields) = (new ArrayBufferWriter<byte>(), ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtp));
+        var buffer = new ArrayBufferWriter<byte>();
+var fields = ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtp);
         using (var json = new Utf8JsonWriter(buffer))
         {
             json.WriteStartObject();

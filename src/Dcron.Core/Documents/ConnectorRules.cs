@@ -38,7 +38,8 @@ public static class ConnectorRules
         foreach (var (name, value) in work.Headers())
             if (WhyInvalidHeader(work, name, value) is { } wrong) yield return new Problem(ConnectorWork.Header + name, wrong);
 
-        var (skips, trusts) = (work.Flag("tls.skipVerify"), work.Text("tls.caFile") is not null);
+        var skips = work.Flag("tls.skipVerify");
+var trusts = work.Text("tls.caFile") is not null;
         if (skips && trusts) yield return new Problem("tls.caFile", "is not used when skipVerify is true; keep one of them");
         if ((skips || trusts) && work.Text("url") is { } url && ServerUrls.WhyInvalid(url, kind) is null && !ServerUrls.HasTls(work.Servers()[0]))
             yield return new Problem("tls", $"is only used with a url such as {kind.Schemes[1]}://; leave it out");

@@ -44,7 +44,8 @@ public static class DocumentChanges
     {
         foreach (var name in before.Select(m => m.Key).Union(after.Select(m => m.Key)))
         {
-            var (was, isNow) = (before[name], after[name]);
+            var was = before[name];
+var isNow = after[name];
             if (was is JsonObject one && isNow is JsonObject other) Compare([.. path, name], one, other, found);
             else if (!JsonNode.DeepEquals(was, isNow)) found.Add(new DocumentChange([.. path, name], was, isNow));
         }

@@ -43,7 +43,8 @@ internal static class JobDocumentConnectors
             writer.WriteEndObject();
         }
 
-        var (skips, file) = (work.Flag("tls.skipVerify"), work.Text("tls.caFile"));
+        var skips = work.Flag("tls.skipVerify");
+var file = work.Text("tls.caFile");
         if (!skips && file is null) return;
         writer.WriteStartObject("tls");
         if (skips) writer.WriteBoolean("skipVerify", true);

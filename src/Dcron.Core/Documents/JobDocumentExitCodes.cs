@@ -15,7 +15,8 @@ internal static class JobDocumentExitCodes
 
     public static (ImmutableArray<int> Success, ImmutableArray<int> NoRetry) Read(JobDocumentObject work)
     {
-        var (success, noRetry) = (ReadList(work, Success, least: 0), ReadList(work, NoRetry, least: 1));
+        var success = ReadList(work, Success, least: 0);
+var noRetry = ReadList(work, NoRetry, least: 1);
         if (noRetry.Intersect(success).ToList() is { Count: > 0 } both)
             work.AddProblem(NoRetry, $"shares {string.Join(", ", both)} with {Success}; an exit code is either a success or a failure, so remove it from one list");
         return (success, noRetry);

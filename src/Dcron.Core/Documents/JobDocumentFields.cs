@@ -146,7 +146,8 @@ internal static class JobDocumentFields
 
     private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadStartAndExpiry(JobDocumentObject document)
     {
-        var (starts, expires) = (document.ReadInstant("startsAt"), document.ReadInstant("expiresAt"));
+        var starts = document.ReadInstant("startsAt");
+var expires = document.ReadInstant("expiresAt");
         if (starts >= expires) document.AddProblem("expiresAt", "must be later than startsAt; otherwise the job would never run");
         return (starts, expires);
     }

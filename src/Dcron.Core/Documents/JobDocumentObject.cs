@@ -13,7 +13,8 @@ internal sealed class JobDocumentObject
 
     private JobDocumentObject(JsonElement element, string path, JobDocumentProblems problems)
     {
-        (this.path, this.problems) = (path, problems);
+        this.path = path;
+this.problems = problems;
         foreach (var member in element.EnumerateObject())
         {
             if (DecodeName(member) is not { } name) AddProblem("", "has a field whose name is not valid Unicode");

@@ -30,7 +30,8 @@ internal static class JobDocumentReader
     // A bulk edit accepts the same values as a job document.
     public static JobEdit ReadEdit(JobDocumentObject document)
     {
-        var (none, name) = (ImmutableSortedDictionary<string, string>.Empty, new TextRule(128));
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+var name = new TextRule(128);
         var edit = new JobEdit
         {
             Tags = document.ReadMap("tags", JobEdit.MaxTags, TagValueRule, """{"dc": "eu"}""", WhyInvalidTagName) ?? none,

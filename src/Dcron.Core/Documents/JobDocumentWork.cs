@@ -74,7 +74,8 @@ internal static class JobDocumentWork
 
     private static ShellWork ReadShell(JobDocumentObject work)
     {
-        var (command, arguments) = (work.Has("command"), work.Has("arguments"));
+        var command = work.Has("command");
+var arguments = work.Has("arguments");
         if (command && arguments) work.AddProblem("arguments", "cannot be combined with command; remove one");
         if (!command && !arguments) work.AddProblem("command", "is missing; a shell job needs either command or arguments", CommandRule.Example);
         if (work.Has("shell") && arguments && !command)

@@ -19,7 +19,8 @@ public static class RecordedOutput
         var headEnd = OriginalByteCount(head);
         if (offset < headEnd) yield return SliceFromOffset(head, 0, offset, skipped: 0);
         if (at < 0) yield break;
-        var (tail, tailStart) = (text[(at + line.Length)..], headEnd + cut);
+        var tail = text[(at + line.Length)..];
+var tailStart = headEnd + cut;
         var wanted = Math.Max(offset, tailStart);
         if (wanted < tailStart + OriginalByteCount(tail)) yield return SliceFromOffset(tail, tailStart, wanted, wanted - Math.Max(offset, headEnd));
     }

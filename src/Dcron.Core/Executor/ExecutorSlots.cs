@@ -18,7 +18,11 @@ internal sealed class ExecutorSlots
     private long sequence;
 
     /// <param name="slotName">The term for a slot in the messages of <see cref="GetWaitReason"/>.</param>
-    public ExecutorSlots(string slotName) => (this.slotName, noHost) = (slotName, new HostShare(this, null));
+    public ExecutorSlots(string slotName) 
+{
+this.slotName = slotName;
+noHost = new HostShare(this, null);
+}
 
     public ExecutorCapacity Capacity
     {
@@ -113,7 +117,8 @@ internal sealed class ExecutorSlots
             if (--job.HeldSlots == 0) jobsHoldingSlots--;
         }
 
-        (item.Host, item.AwaitsSlot) = (null, false);
+        item.Host = null;
+item.AwaitsSlot = false;
         if (--host.AttemptCount == 0 && host.Name is { } name) hosts.Remove(name);
         UpdateJobRank(job);
         UpdateHostRank(host);

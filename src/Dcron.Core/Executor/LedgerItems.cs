@@ -49,7 +49,9 @@ internal sealed class LedgerItems
 
     public void Remove(LedgerItem item)
     {
-        var (job, earlier, later) = (item.Attempt.Id.Execution.Job, item.Earlier, item.Later);
+        var job = item.Attempt.Id.Execution.Job;
+var earlier = item.Earlier;
+var later = item.Later;
         item.Earlier = item.Later = null;
         Count--;
         if (earlier is null && later is null)

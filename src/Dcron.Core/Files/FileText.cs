@@ -46,7 +46,8 @@ public static class FileText
     private static string ExplainNulBytes(ReadOnlySpan<byte> bytes)
     {
         // In UTF-16, every second byte of Latin text is zero.
-        var (even, odd) = (0, 0);
+        var even = 0;
+var odd = 0;
         for (var i = 0; i < bytes.Length; i++)
             if (bytes[i] == 0 && i % 2 == 0) even++;
             else if (bytes[i] == 0) odd++;

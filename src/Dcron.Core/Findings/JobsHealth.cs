@@ -22,7 +22,9 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
 
     public static JobsHealth Evaluate(IEnumerable<JobView> jobs, JobBlockers blockers)
     {
-        var (total, paused, failing) = (0, 0, new List<FailingJob>());
+        var total = 0;
+var paused = 0;
+var failing = new List<FailingJob>();
         foreach (var job in jobs)
         {
             total++;

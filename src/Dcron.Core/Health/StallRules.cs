@@ -61,7 +61,8 @@ internal static class StallRules
     private static Symptom? CheckUnresponsive(NodeEvidence node)
     {
         if (node.Probe is not { Answer: null }) return null;
-        var (waiting, running) = (node.ItemsInState(WorkState.Waiting), node.ItemsInState(WorkState.Running, WorkState.Overrun));
+        var waiting = node.ItemsInState(WorkState.Waiting);
+var running = node.ItemsInState(WorkState.Running, WorkState.Overrun);
         if (waiting.Count + running.Count == 0 && !node.RefusesWork) return null;
         return new(
             StallCauses.Unresponsive,
@@ -91,7 +92,8 @@ internal static class StallRules
     private static Symptom? CheckBlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
         if (node.MovingQueues.Count > 0 || node.ItemsInState(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
-        var (overdue, holders) = ($"{FormatAttemptCount(waiting.Count)} overdue", node.ItemsInState(WorkState.Running));
+        var overdue = $"{FormatAttemptCount(waiting.Count)} overdue";
+var holders = node.ItemsInState(WorkState.Running);
         if (node.Probe?.Answer is not { } answer) return new(StallCauses.NotStarting, overdue, SelectJobs(waiting));
 
         var isFull = running >= limit;

@@ -97,7 +97,8 @@ public static class Accounting
             return;
         }
 
-        var (after, through) = (Instants.Later(account.From, skip.After), Instants.Earlier(skip.Through, account.To));
+        var after = Instants.Later(account.From, skip.After);
+var through = Instants.Earlier(skip.Through, account.To);
         if (GetNextDueFunction(job, skip) is { } next)
         {
             for (var due = next(after); due <= through; due = next(due.Value)) account.Add(CreateSkipEntry(due.Value, skip.Reason));

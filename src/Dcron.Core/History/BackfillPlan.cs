@@ -21,7 +21,10 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
         var ended = job.Last.Select(last => last.Execution.Due).ToHashSet();
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         var missing = ImmutableArray.CreateBuilder<DateTimeOffset>();
-        var (executed, unknown, pending, all) = (0, 0, 0, 0);
+        var executed = 0;
+var unknown = 0;
+var pending = 0;
+var all = 0;
         foreach (var due in DueTimes.RunnableBetween(job.Definition, after, to))
         {
             if (++all > Accounting.MaxEntries) throw new TooManyDueTimesException(job.Definition.Name, from, to);

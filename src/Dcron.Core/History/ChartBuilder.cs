@@ -21,7 +21,8 @@ public sealed class ChartBuilder
             throw new ArgumentException($"The step must be a whole number of seconds, at least one, but is {step}.", nameof(step));
         var count = to > from ? (to - from - TimeSpan.FromTicks(1)).Ticks / step.Ticks + 1 : 0;
         if (count is < 1 or > HistoryChart.MaxSteps) throw new ArgumentException($"From {from:u} to {to:u} there are {count} steps of {step}: expected 1 to {HistoryChart.MaxSteps}.", nameof(to));
-        (this.from, this.step) = (from, step);
+        this.from = from;
+this.step = step;
         steps = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
     }
 

@@ -50,7 +50,8 @@ public static class ExecutionFacts
         var end = recorded is { Next: not null, Items: [.., var last] } ? ExecutionCursor.After(last.Id) : (ExecutionCursor?)null;
         bool IsOnPage(ExecutionView e) => behind?.Precedes(e.Id) != false && end?.Precedes(e.Id) != true;
         var records = recorded.Items.ToDictionary(e => e.Id);
-        var (opened, ended) = (open.Where(IsOnPage).ToDictionary(e => e.Id), closed.Where(IsOnPage).ToDictionary(e => e.Id));
+        var opened = open.Where(IsOnPage).ToDictionary(e => e.Id);
+var ended = closed.Where(IsOnPage).ToDictionary(e => e.Id);
         var all = records.Keys.Union(opened.Keys).Union(ended.Keys)
             .OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal).ToList();
         ExecutionView ToView(ExecutionId id) => Merge(records.GetValueOrDefault(id), opened.GetValueOrDefault(id), ended.GetValueOrDefault(id), withOutput: false)!;

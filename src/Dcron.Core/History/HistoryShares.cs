@@ -17,7 +17,8 @@ public static class HistoryShares
     /// <returns>The retained part of each job's history. The total never exceeds the limit.</returns>
     public static HistoryCut[] Plan(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
     {
-        var (fits, tooLarge) = (0L, limit + 1);
+        var fits = 0L;
+var tooLarge = limit + 1;
         while (tooLarge - fits > 1)
         {
             var share = fits + ((tooLarge - fits) / 2);
@@ -41,7 +42,8 @@ public static class HistoryShares
 
     private static HistoryCut CutToShare(IReadOnlyList<HistoryEntry> job, long share)
     {
-        var (recordBytes, lastRun) = (0L, 0);
+        var recordBytes = 0L;
+var lastRun = 0;
         for (var i = job.Count - 1; i >= 0; i--)
         {
             recordBytes += job[i].RecordBytes;
@@ -49,10 +51,12 @@ public static class HistoryShares
         }
 
         // Half of the share is reserved for output. Otherwise a job with very many runs would lose even its latest output.
-        var (outputs, room) = (0, Math.Max(share - recordBytes, share / 2));
+        var outputs = 0;
+var room = Math.Max(share - recordBytes, share / 2);
         while (outputs < job.Count && (room -= job[outputs].OutputBytes) >= 0) outputs++;
 
-        var (records, bytes) = (0, 0L);
+        var records = 0;
+var bytes = 0L;
         for (; records < job.Count; records++)
         {
             var size = job[records].RecordBytes + (records < outputs ? job[records].OutputBytes : 0);

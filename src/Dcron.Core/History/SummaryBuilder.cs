@@ -122,7 +122,8 @@ public sealed class SummaryBuilder(DateTimeOffset after, DateTimeOffset through,
             foreach (var series in earlier ?? []) series.CopyTo(dueTimes);
             latest.CopyTo(dueTimes);
             dueTimes.Sort();
-            (earlier, latest) = (null, default);
+            earlier = null;
+latest = default;
             foreach (var due in dueTimes)
                 if (OtherDueTimes?.Contains(due) != true) Add(due);
             return latest.Count == 0 ? [] : [.. earlier ?? [], latest];

@@ -53,7 +53,8 @@ public static class WhyExplainer
         // A backlog may hold a thousand executions that all wait for the same reason.
         foreach (var backlog in due.Where(group => group.Key is not null))
         {
-            var (first, more) = (backlog.MinBy(o => o.Id.Due)!.Id, backlog.Count() - 1);
+            var first = backlog.MinBy(o => o.Id.Due)!.Id;
+var more = backlog.Count() - 1;
             sentences.Add(more == 0 ? $"{first} has not started: {backlog.Key}." : $"{first} and {more} more have not started: {backlog.Key}.");
         }
 

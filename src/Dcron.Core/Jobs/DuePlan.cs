@@ -28,7 +28,8 @@ public sealed record DuePlan(ImmutableArray<int> Counts, int JobsLeftOut)
         var firsts = new Dictionary<JobDefinition, DateTimeOffset?>(new SharedDueTimes.DueTimesComparer());
         var counts = new int[steps];
         var stepIndexes = new List<int>();
-        var (looked, leftOut) = (0, 0);
+        var looked = 0;
+var leftOut = 0;
         foreach (var (job, pause) in jobs)
         {
             cancel.ThrowIfCancellationRequested();

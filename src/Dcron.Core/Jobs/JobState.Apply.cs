@@ -123,7 +123,8 @@ public sealed partial record JobState
 
     private static JobState ApplyFinished(JobState state, JobEvent.AttemptFinished e)
     {
-        var (open, isOrphan) = (state.GetExecution(e.Attempt.Execution), state.IsOrphan(e.Attempt.Execution));
+        var open = state.GetExecution(e.Attempt.Execution);
+var isOrphan = state.IsOrphan(e.Attempt.Execution);
         var next = state with
         {
             Open = state.ReplaceAttemptInOpen(state.GetAttempt(e.Attempt) with { Phase = AttemptPhase.Ended, Result = e.Result }),

@@ -16,7 +16,8 @@ public sealed partial record JobState
 
     private static JobState ApplyParentEnded(JobState state, JobEvent.ParentEnded e)
     {
-        var (due, suffix) = (e.Parent.Due, e.Parent.Suffix ?? "");
+        var due = e.Parent.Due;
+var suffix = e.Parent.Suffix ?? "";
         var end = new ParentEnd(e.Parent.Job, e.Outcome) { Cause = e.Cause, Silent = e.Epoch == 0 };
         var inbox = e.Epoch == 0 ? state.DependentInbox : state.DependentInbox with { UpstreamOffsets = WithUpstreamOffset(state.DependentInbox.UpstreamOffsets, new ParentOffset(e.Parent.Job, e.Epoch, e.Number)) };
         if (inbox.FindMissed(due, suffix) is { } missed)

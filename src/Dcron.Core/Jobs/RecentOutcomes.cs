@@ -37,7 +37,8 @@ public readonly record struct RecentOutcomes(long Packed) : IReadOnlyList<Outcom
     /// <summary>Whether the job recovered from a failure three times or more. Skipped and cancelled runs do not count.</summary>
     public bool IsFlapping()
     {
-        var (recoveries, hasFailed) = (0, false);
+        var recoveries = 0;
+var hasFailed = false;
         for (var i = Count - 1; i >= 0; i--)
         {
             if (hasFailed && this[i] == Outcome.Succeeded) recoveries++;

@@ -16,7 +16,8 @@ public readonly record struct SteadyFire(string Node, Incarnation On, long Due, 
 
     internal OpenExecution ToExecution(JobId job, long revision, AttemptResult? result)
     {
-        var (id, phase) = (GetAttemptId(job), result is null ? AttemptPhase.Armed : AttemptPhase.Ended);
+        var id = GetAttemptId(job);
+var phase = result is null ? AttemptPhase.Armed : AttemptPhase.Ended;
         return new(id.Execution, Trigger.Schedule, revision, [new OpenAttempt(id, On, FromTicks(StartAt), phase, result) { PlannedAt = FromTicks(PlannedAt) }]);
     }
 

@@ -97,7 +97,8 @@ public sealed class ExecutorRegistration(Incarnation localGateway, long term, Ti
     // Rejections also go through the journal, which fences a scheduler whose term has ended.
     private List<LinkedNode> ProcessAdmissionRequests(Dictionary<Incarnation, string> bars)
     {
-        var (added, bytes) = (new List<LinkedNode>(), Registry.Bytes);
+        var added = new List<LinkedNode>();
+var bytes = Registry.Bytes;
         var calls = gateways.Values.Where(hub => hub.Report.Version == Registry.Version).SelectMany(hub => hub.Report.Calls);
         foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name))
         {

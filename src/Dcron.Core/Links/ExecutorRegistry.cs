@@ -14,8 +14,12 @@ public sealed class ExecutorRegistry
     private readonly Dictionary<Incarnation, LinkedNode> nodes;
     private readonly Dictionary<Incarnation, string> barred;
 
-    private ExecutorRegistry(long version, Dictionary<Incarnation, LinkedNode> nodes, Dictionary<Incarnation, string> barred) =>
-        (Version, this.nodes, this.barred) = (version, nodes, barred);
+    private ExecutorRegistry(long version, Dictionary<Incarnation, LinkedNode> nodes, Dictionary<Incarnation, string> barred) 
+{
+Version = version;
+this.nodes = nodes;
+this.barred = barred;
+}
 
     public long Version { get; }
 
@@ -38,7 +42,8 @@ public sealed class ExecutorRegistry
     {
         if (change.Version == Version || (change.Since != 0 && change.Since != Version)) return this;
         var from = change.Since == 0 ? Empty : this;
-        var (next, nextBarred) = (from.nodes.ToDictionary(), from.barred.ToDictionary());
+        var next = from.nodes.ToDictionary();
+var nextBarred = from.barred.ToDictionary();
         var bytes = from.Bytes + change.Added.Sum(n => n.EstimateSize());
         foreach (var node in change.Added) next[node.Process] = node;
         foreach (var bar in change.Barred) nextBarred[bar.Process] = bar.Why;

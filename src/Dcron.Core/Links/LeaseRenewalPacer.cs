@@ -19,7 +19,8 @@ public sealed class LeaseRenewalPacer(int seconds)
     {
         var offset = now.ToUnixTimeMilliseconds() - stamp;
         if (--secondsLeft > 0 && hasLease && Math.Abs(offset - reportedClockOffset) < ClockJumpMilliseconds) return false;
-        (secondsLeft, reportedClockOffset) = (seconds, offset);
+        secondsLeft = seconds;
+reportedClockOffset = offset;
         return true;
     }
 }

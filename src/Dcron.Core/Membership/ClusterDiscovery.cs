@@ -30,7 +30,10 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
     public SearchStep? NextStep(MemberList? list, MembershipObservation observation, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
     {
         // Restart the wait after a table change, because its writer is about to send a heartbeat.
-        if (observingSince is null || list?.Number != lastTableVersion) (observingSince, lastTableVersion) = (observation.StartedAt, list?.Number);
+        if (observingSince is null || list?.Number != lastTableVersion) {
+observingSince = observation.StartedAt;
+lastTableVersion = list?.Number;
+}
         if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.DescribeClusterMismatch(list.Name, clusterName));
         var lately = now - MembershipCoordinator.MaxObservationAge - observation.Duration;
         // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
@@ -76,7 +79,8 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
     private SearchStep.Join? JoinIfDue(ImmutableArray<string> addresses, TimeSpan now)
     {
         if (now - joinedAt < (addresses.All(lastJoinAddresses.Contains) ? JoinRetryInterval : NewAddressJoinInterval)) return null;
-        (joinedAt, lastJoinAddresses) = (now, addresses);
+        joinedAt = now;
+lastJoinAddresses = addresses;
         return new SearchStep.Join(addresses);
     }
 }

@@ -101,7 +101,11 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     public void Leave() => isLeaving = true;
 
     /// <summary>Records that this node has left. It then removes itself from the table, so the next node need not wait for it.</summary>
-    public void MarkLeft() => (isLeaving, hasLeft) = (true, true);
+    public void MarkLeft() 
+{
+isLeaving = true;
+hasLeft = true;
+}
 
     /// <summary>Downs nodes that an operator has declared dead.</summary>
     public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => requestedRemoval = ([.. nodes], why);
@@ -267,7 +271,8 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     private ImmutableArray<MembershipStep> Write(MemberList? next)
     {
         if (next is null) return [];
-        (pending, isWriteInFlight) = (next, true);
+        pending = next;
+isWriteInFlight = true;
         return [new MembershipStep.Write(next, [.. heartbeats.StaleNodeNames.Where(n => next.Members.All(m => m.Name != n))])];
     }
 }

@@ -22,7 +22,10 @@ internal sealed class RevocationCheck
     public void RecordRead(RevokedNodes? read, TimeSpan now)
     {
         if (read is null) failedAt = now;
-        else (Known, readAt) = (read, pendingSince);
+        else {
+Known = read;
+readAt = pendingSince;
+}
         pendingSince = null;
     }
 

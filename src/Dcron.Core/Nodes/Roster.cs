@@ -29,7 +29,8 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     /// <summary>The number of changes up to an instant. Instants with equal counts have the same result in <see cref="GetStatesAt"/>.</summary>
     public int CountAt(DateTimeOffset instant)
     {
-        var (low, high) = (0, Changes.Length);
+        var low = 0;
+var high = Changes.Length;
         while (low < high)
         {
             var middle = (low + high) / 2;

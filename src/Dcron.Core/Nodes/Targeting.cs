@@ -86,7 +86,8 @@ public static class Targeting
     {
         Span<char> text = stackalloc char[128];
         var ((year, month, day), time) = execution.Due.UtcDateTime;
-        var (date, clock) = (year * 10_000 + month * 100 + day, time.Hour * 10_000 + time.Minute * 100 + time.Second);
+        var date = year * 10_000 + month * 100 + day;
+var clock = time.Hour * 10_000 + time.Minute * 100 + time.Second;
         return execution.Suffix is null or "" && text.TryWrite(CultureInfo.InvariantCulture, $"{execution.Job.Value}.{date:D8}T{clock:D6}Z", out var length)
             ? StableHash.Compute(text[..length])
             : StableHash.Compute(execution.ToString());

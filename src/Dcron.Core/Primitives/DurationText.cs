@@ -83,7 +83,8 @@ public static class DurationText
         for (var unit = nextUnit; unit < Units.Length; unit++)
         {
             if (!name.SequenceEqual(Units[unit].Name)) continue;
-            (ticks, nextUnit) = (Units[unit].Ticks, unit + 1);
+            ticks = Units[unit].Ticks;
+nextUnit = unit + 1;
             return true;
         }
 

@@ -31,7 +31,8 @@ public sealed class JobFields
         foreach (var property in GetProperties(one.GetType()))
         {
             if (property.PartType is null && property.IsEqualIn(one, other)) continue;
-            var (a, b) = (property.ValueIn(one), property.ValueIn(other));
+            var a = property.ValueIn(one);
+var b = property.ValueIn(other);
             if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b))) return false;
         }
 

@@ -12,7 +12,10 @@ public static class NearestWord
         {
             if (Math.Abs(candidate.Length - word.Length) >= fewest) continue;
             var edits = EditDistance(word, candidate);
-            if (edits < fewest) (nearest, fewest) = (candidate, edits);
+            if (edits < fewest) {
+nearest = candidate;
+fewest = edits;
+}
         }
 
         return nearest;
@@ -31,7 +34,8 @@ public static class NearestWord
             {
                 var change = char.ToLowerInvariant(a[i - 1]) == char.ToLowerInvariant(b[j - 1]) ? 0 : 1;
                 var edits = Math.Min(Math.Min(row[j], row[j - 1]) + 1, diagonal + change);
-                (diagonal, row[j]) = (row[j], edits);
+                diagonal = row[j];
+row[j] = edits;
             }
         }
 

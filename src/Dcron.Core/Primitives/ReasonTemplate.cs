@@ -35,7 +35,8 @@ internal sealed class ReasonTemplate(string stored, string display)
     private (int Index, string Text)[]? Match(string reason)
     {
         if (pattern.Length == 1) return reason == stored ? [] : null;
-        var (first, last) = (pattern[0], pattern[^1]);
+        var first = pattern[0];
+var last = pattern[^1];
         if (reason.Length < first.Length + last.Length
             || !reason.StartsWith(first, StringComparison.Ordinal) || !reason.EndsWith(last, StringComparison.Ordinal)) return null;
 
@@ -43,7 +44,8 @@ internal sealed class ReasonTemplate(string stored, string display)
         var values = new (int, string)[pattern.Length / 2];
         for (var i = 1; i < pattern.Length; i += 2)
         {
-            var (isWord, next) = (pattern[i][^1] is not ('*' or '!'), i + 2 < pattern.Length ? pattern[i + 1] : "");
+            var isWord = pattern[i][^1] is not ('*' or '!');
+var next = i + 2 < pattern.Length ? pattern[i + 1] : "";
             var length = next.Length == 0 ? rest.Length : rest.IndexOf(next, StringComparison.Ordinal);
             if (length < 0) return null;
 

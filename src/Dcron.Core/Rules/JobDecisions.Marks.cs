@@ -8,7 +8,8 @@ public static partial class JobDecisions
 {
     private static Decision MarkSucceeded(Decision decision, JobCommand.MarkSucceeded mark)
     {
-        var (job, id) = (decision.Job, mark.InPlaceOf with { Suffix = mark.Suffix });
+        var job = decision.Job;
+var id = mark.InPlaceOf with { Suffix = mark.Suffix };
         if (job.Last.Any(last => last.Execution == id)) return decision.WithReply(new JobReply.Accepted(JobChange.None, job.Revision, []));
         if ((WhyNotReplaceable(job, mark.InPlaceOf, decision.Context) ?? WhyOutdated(job, mark)) is { } reason)
             return decision.WithReply(new JobReply.Refused(reason));
@@ -23,7 +24,8 @@ public static partial class JobDecisions
 
     private static string? WhyOutdated(JobState job, JobCommand.MarkSucceeded mark)
     {
-        var (due, checkedThrough) = (mark.InPlaceOf.Due, mark.CheckedThrough?.ToUnixTimeMilliseconds() ?? long.MinValue);
+        var due = mark.InPlaceOf.Due;
+var checkedThrough = mark.CheckedThrough?.ToUnixTimeMilliseconds() ?? long.MinValue;
         if (job.Backfill?.Left.Contains(due) == true || job.Open.Any(open => open.Due == due && open.Trigger == Trigger.Backfill))
             return $"a rerun or backfill of {mark.InPlaceOf} is running or queued; wait for it to finish, or cancel it";
 

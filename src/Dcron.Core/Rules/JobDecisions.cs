@@ -54,7 +54,8 @@ public static partial class JobDecisions
 
     private static Decision Put(Decision decision, JobCommand.Put put)
     {
-        var (definition, present) = (put.Definition, JobVersion.FromState(decision.State));
+        var definition = put.Definition;
+var present = JobVersion.FromState(decision.State);
         var isUnchanged = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
         if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isUnchanged))
             return decision.WithReply(new JobReply.Changed(put.Job, present));
@@ -105,7 +106,8 @@ public static partial class JobDecisions
 
     private static void SkipUnplanned(Decision decision, string reason)
     {
-        var (job, through) = (decision.Job, JobState.TruncateToSecond(decision.Now));
+        var job = decision.Job;
+var through = JobState.TruncateToSecond(decision.Now);
         // The due times of a faulty schedule are unknown, so skip the whole range.
         if (decision.Context.Fault is { } fault)
             decision.Emit(new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, Instants.Later(through, job.Cursor), $"quarantined: {fault}"));

@@ -78,7 +78,9 @@ public static class Joins
 
     private static void ApplyParentResult(Decision decision, JobEvent.ParentEnded end)
     {
-        var (due, suffix, inbox) = (end.Parent.Due, end.Parent.Suffix, decision.Job.DependentInbox);
+        var due = end.Parent.Due;
+var suffix = end.Parent.Suffix;
+var inbox = decision.Job.DependentInbox;
         if (inbox.FindMissed(due, suffix) is { } missed)
         {
             // Only a requested rerun revives a missed due time. A parent that is merely late does not.

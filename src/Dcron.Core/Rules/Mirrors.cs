@@ -14,7 +14,8 @@ public static class Mirrors
     /// <param name="nodeClock">The node's time when it reported.</param>
     public static void Record(Decision decision, LocalRun run, DateTimeOffset nodeClock)
     {
-        var (reported, id) = (run.Execution, run.Execution.Id);
+        var reported = run.Execution;
+var id = run.Execution.Id;
         if (decision.State is not { } job || reported.Attempts.IsEmpty) return;
         if (job.Find(id) is null)
         {
@@ -46,7 +47,8 @@ public static class Mirrors
     {
         var reported = runs.Select(run => run.Execution).Where(open => open.IsScheduled).Select(open => (After: Planning.SecondBefore(open.Due), Through: open.Due))
             .Concat(skips.Select(skip => (skip.After, skip.Through)));
-        var (cursor, schedule) = (job.Cursor, job.Definition.Schedule);
+        var cursor = job.Cursor;
+var schedule = job.Definition.Schedule;
         foreach (var (after, through) in reported.OrderBy(span => span.After))
         {
             if (after > cursor && job.Definition.NextDue(cursor) <= after)

@@ -41,14 +41,16 @@ public static class Placement
         var count = (ulong)nodes.Count;
         var first = hash % count;
         var second = (first + 1 + hash / count % (count - 1)) % count;
-        var (a, b) = (nodes[(int)first], nodes[(int)second]);
+        var a = nodes[(int)first];
+var b = nodes[(int)second];
         return GetLoad(job, b) < GetLoad(job, a) ? b : a;
     }
 
     // The index of the first node whose name sorts after the last used one, wrapping around to 0. The nodes are sorted by name.
     private static int IndexAfter(string last, IReadOnlyList<NodeInfo> nodes)
     {
-        var (low, high) = (0, nodes.Count);
+        var low = 0;
+var high = nodes.Count;
         while (low < high)
         {
             var middle = (low + high) / 2;

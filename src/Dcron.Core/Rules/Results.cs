@@ -161,7 +161,10 @@ public static class Results
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsLostAndExcluded(job, open);
         // A declined attempt never started. The delay lets the node's new crontab lines reach the scheduler.
         var isDeclined = result.Outcome == Outcome.Skipped && StoredReason.IsDeclined(result.Reason) && id.Number < definition.Retry.Attempts + MaxReruns;
-        if (isDeclined) (retry, rerun) = (TimeSpan.FromSeconds(1), true);
+        if (isDeclined) {
+retry = TimeSpan.FromSeconds(1);
+rerun = true;
+}
         if (retry is null && !rerun) return false;
 
         var next = id with { Number = id.Number + 1 };

@@ -46,7 +46,8 @@ public static class Runaway
         // Evaluate the schedule only above the floor, and only for as many due times as would justify the count.
         var factor = context.Runaway.Factor;
         var enough = (count + factor - 1) / factor;
-        var (from, through) = (job.Rate.Since - MisfirePolicy.Threshold, context.Horizon);
+        var from = job.Rate.Since - MisfirePolicy.Threshold;
+var through = context.Horizon;
         limit = Math.Max(limit, factor * DueTimes.Between(job.Definition, from, through).Take(enough).Count());
         return count > limit;
     }

@@ -60,7 +60,9 @@ public static class SavedJobs
     /// <summary>Restores a job. An existing job is left unchanged, so an interrupted restore can be repeated.</summary>
     internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
     {
-        var (name, now, present) = (saved.Name, decision.Now, decision.State);
+        var name = saved.Name;
+var now = decision.Now;
+var present = decision.State;
         if (present is { Deleted: true } && !saved.Deleted) return decision.WithReply(new JobReply.Refused("a deleted job with this name is still running"));
         if (present is not null) return decision.WithReply(new JobReply.Accepted(JobChange.None, present.Revision, []));
 

@@ -25,8 +25,13 @@ public sealed class SteadyJob
 
     private SteadyJob(JobState job)
     {
-        (InitialState, state) = (job with { Open = [] }, job);
-        (cursor, recent, rate, NextDue, firstDue) = (job.Cursor, job.Recent, job.Rate, job.NextDue, job.Open[0].Due);
+        InitialState = job with { Open = [] };
+state = job;
+        cursor = job.Cursor;
+recent = job.Recent;
+rate = job.Rate;
+NextDue = job.NextDue;
+firstDue = job.Open[0].Due;
         durations = job.Counters.Durations;
 
         // Leave room for executions planned before the first one ends.
@@ -87,7 +92,10 @@ public sealed class SteadyJob
 
         var attempt = new PlannedAttempt(node.Name, node.Incarnation, 1, definition.GetPlannedStart(due));
         var minute = rate.GetWindowAt(context.Now);
-        (NextDue, cursor, rate, state) = (definition.NextDue(due), due, minute with { Count = minute.Count + 1 }, null);
+        NextDue = definition.NextDue(due);
+cursor = due;
+rate = minute with { Count = minute.Count + 1 };
+state = null;
         armed.Enqueue(new SteadyFire(node.Name, node.Incarnation, due.UtcTicks, attempt.StartAt.UtcTicks, context.Now.UtcTicks));
         return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
     }
@@ -95,14 +103,19 @@ public sealed class SteadyJob
     /// <summary>Ends the oldest execution as succeeded. Returns null if the result needs the full rules, because it is for another execution or is not a plain success.</summary>
     public SteadyEnd? TryRecordSuccess(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
     {
-        var (job, due, now) = (id.Execution.Job, id.Execution.Due, context.Now);
+        var job = id.Execution.Job;
+var due = id.Execution.Due;
+var now = context.Now;
         if (result is not { Outcome: Outcome.Succeeded, Reason: "", StartedAt: not null } || due > now) return null;
         if (!armed.TryPeek(out var fire) || !fire.Matches(on, id) || !context.DependentsOf(job).IsEmpty) return null;
 
         armed.Dequeue();
         if (InitialState.Definition.Overlap != OverlapPolicy.Allow) fire = fire with { StartAt = Math.Max(fire.StartAt, EarliestStart.UtcTicks) };
         last[succeeded++ % last.Length] = (due, now);
-        (lastSuccess, durations, recent, state) = (result.FinishedAt, durations.Add(result), recent.With(Outcome.Succeeded), null);
+        lastSuccess = result.FinishedAt;
+durations = durations.Add(result);
+recent = recent.With(Outcome.Succeeded);
+state = null;
         return new SteadyEnd(job, InitialState.Revision, fire, result, now);
     }
 

@@ -10,8 +10,12 @@ public sealed record UpstreamProbe
 {
     public UpstreamProbe(JobId dependent, JobId parent, DateTimeOffset due, string suffix)
     {
-        (Dependent, Parent, Due, Suffix) = (dependent, parent, due, suffix);
-        (Remaining, Seen) = ([(parent, false)], [parent]);
+        Dependent = dependent;
+Parent = parent;
+Due = due;
+Suffix = suffix;
+        Remaining = [(parent, false)];
+Seen = [parent];
     }
 
     public JobId Dependent { get; }

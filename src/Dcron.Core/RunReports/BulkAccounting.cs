@@ -44,7 +44,8 @@ public sealed class BulkAccounting(RunReportTally tally, RunReportWindow window,
     /// <returns>False if nothing was counted, and the job must be read individually.</returns>
     public bool TryCount(ScheduledJob asked, JobSummary summary)
     {
-        var (job, others) = (asked.View, summary.Others);
+        var job = asked.View;
+var others = summary.Others;
         if (summary.IsOmitted || job.Fault is not null || asked.DueTimes is not { } all) return false;
         successes.Clear();
         foreach (var series in summary.Successes) series.CopyTo(successes);

@@ -64,7 +64,8 @@ public sealed class JobChains(Func<JobId, JobView?> find)
     public int DepthOf(JobId job)
     {
         // Iterative, because a chain may have thousands of jobs, and a read model taken during edits may contain a dependency cycle.
-        var (open, entered) = (new Stack<JobId>([job]), new HashSet<JobId>());
+        var open = new Stack<JobId>([job]);
+var entered = new HashSet<JobId>();
         while (open.TryPeek(out var top))
         {
             if (depths.ContainsKey(top)) open.Pop();

@@ -29,7 +29,8 @@ public static class RerunOrder
         var ends = after.Jobs.SelectMany(parent => jobs.GetValueOrDefault(parent)?.Last.DistinctBy(last => last.Execution.Due) ?? []);
         foreach (var same in ends.Where(end => end.Execution.Due < before).GroupBy(end => end.Execution.Due))
         {
-            var (due, at) = (same.Key, same.Max(end => end.At));
+            var due = same.Key;
+var at = same.Max(end => end.At);
             var wanted = same.Count(end => after.On == AfterOn.Done || after.IsTriggeredBy(end.Outcome));
             if (now - at > DependentStartTimeout || wanted < (after.Join == AfterJoin.All ? same.Count() : 1)) continue;
             if (!job.Last.Any(last => last.Execution.Due == due && (last.Outcome != Outcome.Skipped || last.At >= at))) return true;

@@ -78,7 +78,8 @@ public static class RootCauses
     // Walks down through the skipped steps, then up from them to every failure that they wait for.
     private static RunReportGroup WithBlocked(RunReportGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
     {
-        var (blocked, others) = (new List<DueFate>(), new List<DueFate>());
+        var blocked = new List<DueFate>();
+var others = new List<DueFate>();
         foreach (var roots in RunReportGroup.Latest(group.Roots).GroupBy(root => root.Due, root => root.Job))
         {
             var skipped = JobChains.Walk(roots, job => chains.Dependents(job).Where(IsSkipped)).ToList();

@@ -18,8 +18,10 @@ public sealed class RunReportTally
 
     public RunReportTally(RunReportQuestion question, DateTimeOffset now)
     {
-        (this.question, this.now) = (question, now);
-        var (from, length) = (question.Window.From, question.Window.To - question.Window.From);
+        this.question = question;
+this.now = now;
+        var from = question.Window.From;
+var length = question.Window.To - question.Window.From;
         stepTicks = TimeSpan.TicksPerMinute * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
         // Steps are aligned to round times in the report's time zone.
         var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % stepTicks));
@@ -79,7 +81,8 @@ public sealed class RunReportTally
     private void Count(ReadOnlySpan<long> dueTimes, Fate fate)
     {
         Counts.Add(fate, dueTimes.Length);
-        var (first, seconds) = (Steps[0].From.ToUnixTimeSeconds(), stepTicks / TimeSpan.TicksPerSecond);
+        var first = Steps[0].From.ToUnixTimeSeconds();
+var seconds = stepTicks / TimeSpan.TicksPerSecond;
         for (int from = 0, to = 0; from < dueTimes.Length; from = to)
         {
             var number = (dueTimes[from] - first) / seconds;

@@ -35,7 +35,8 @@ public sealed record RunReportWindow(string Title, DateTimeOffset From, DateTime
     {
         var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
         text = text.Length == 0 ? Default : text.Length > MaxLength ? text[..MaxLength] + "..." : text;
-        (window, now) = (null, JobState.TruncateToSecond(now));
+        window = null;
+now = JobState.TruncateToSecond(now);
         if (new TimeRangeParser(now, zone).Parse(text.ToLowerInvariant()) is not var (from, to))
         {
             problem = text.All(char.IsAsciiDigit)

@@ -28,7 +28,8 @@ public static class RunReportWords
     /// <summary>Such as <c>`transform` failed</c>.</summary>
     public static string Title(this RunReportGroup group)
     {
-        var (root, many) = (group.Root, group.Jobs.Length > 1);
+        var root = group.Root;
+var many = group.Jobs.Length > 1;
         var (was, @is) = many ? ("were", "are") : ("was", "is");
         var verb = root.Fate switch
         {
@@ -59,7 +60,8 @@ public static class RunReportWords
     /// <summary>When it was due, and where and how it ended.</summary>
     public static string Circumstances(this RunReportGroup group, RunReportWindow window)
     {
-        var (first, last) = (window.FormatTime(group.Roots.Min(root => root.Due)), window.FormatTime(group.Roots.Max(root => root.Due)));
+        var first = window.FormatTime(group.Roots.Min(root => root.Due));
+var last = window.FormatTime(group.Roots.Max(root => root.Due));
         var entry = group.Root.Entry;
         var node = entry.Node is { } name && group.Roots.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
         var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause

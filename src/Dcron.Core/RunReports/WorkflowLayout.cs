@@ -46,7 +46,9 @@ public static class WorkflowLayout
 
     private static Dictionary<JobId, double> Positions(ImmutableArray<GraphSlot> slots)
     {
-        var (positions, total, used) = (new Dictionary<JobId, double>(), slots.Sum(slot => slot.Weight), 0);
+        var positions = new Dictionary<JobId, double>();
+var total = slots.Sum(slot => slot.Weight);
+var used = 0;
         foreach (var slot in slots)
         {
             positions[slot.Job] = Math.Round(100 * (used + (slot.Weight / 2.0)) / total, 2);

@@ -33,8 +33,12 @@ public sealed class AfterSchedule : Schedule
     private const string TextPrefix = "after ";
 
     /// <param name="jobs">At least one, without duplicates.</param>
-    public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join) : base(Describe(jobs, on, join), null) =>
-        (Jobs, On, Join) = (jobs, on, join);
+    public AfterSchedule(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join) : base(Describe(jobs, on, join), null) 
+{
+Jobs = jobs;
+On = on;
+Join = join;
+}
 
     /// <summary>The parents, in the order in which the user named them.</summary>
     public ImmutableArray<JobId> Jobs { get; }

@@ -12,8 +12,13 @@ public sealed partial class AnchoredSchedule : Schedule
 
     private readonly ZoneClock zone;
 
-    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart) : base(text, context.TimeZone) =>
-        (this.zone, Period, Start, LocalStart) = (context.Zone, period, new DateTimeOffset(start, TimeSpan.Zero), new DateTime(localStart));
+    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart) : base(text, context.TimeZone) 
+{
+this.zone = context.Zone;
+Period = period;
+Start = new DateTimeOffset(start, TimeSpan.Zero);
+LocalStart = new DateTime(localStart);
+}
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }
@@ -46,7 +51,8 @@ public sealed partial class AnchoredSchedule : Schedule
         if (StartRegex().Match(start) is not { Success: true } shape)
             return Refuse("'from' must be followed by a date, optionally with a time in whole seconds and an offset");
 
-        var (time, offset) = (shape.Groups["time"].Value, shape.Groups["offset"].Value);
+        var time = shape.Groups["time"].Value;
+var offset = shape.Groups["offset"].Value;
         var clock = time.Length switch { 0 => "00:00:00", 5 => time + ":00", _ => time };
         if (!Instants.TryParse($"{shape.Groups["date"].Value}T{clock}{(offset.Length > 0 ? offset : "Z")}", out var at))
             return Refuse($"'{start}' specifies a date or time that does not exist");

@@ -12,8 +12,13 @@ public sealed class CronSchedule : Schedule
     private readonly bool repeats;
     private readonly ZoneClock zone;
 
-    private CronSchedule(string text, string? timeZone, string spelled, CronExpression expression, bool repeats, ZoneClock zone) : base(text, timeZone) =>
-        (Expression, this.expression, this.repeats, this.zone) = (spelled, expression, repeats, zone);
+    private CronSchedule(string text, string? timeZone, string spelled, CronExpression expression, bool repeats, ZoneClock zone) : base(text, timeZone) 
+{
+Expression = spelled;
+this.expression = expression;
+this.repeats = repeats;
+this.zone = zone;
+}
 
     /// <summary>The normalized Cronos expression, with any macro expanded.</summary>
     internal string Expression { get; }
@@ -70,7 +75,10 @@ public sealed class CronSchedule : Schedule
         var stretch = this.zone.GetPeriodAt(after);
         var from = after + stretch.Offset;
         var inclusive = false;
-        if (!this.repeats && from < stretch.RepeatsUntil) (from, inclusive) = (stretch.RepeatsUntil, true);
+        if (!this.repeats && from < stretch.RepeatsUntil) {
+from = stretch.RepeatsUntil;
+inclusive = true;
+}
 
         while (NextLocal(from, inclusive) is { } next)
         {
@@ -82,7 +90,8 @@ public sealed class CronSchedule : Schedule
 
             from = stretch.End + following.Offset;
             if (!this.repeats && from < following.RepeatsUntil) from = following.RepeatsUntil;
-            (stretch, inclusive) = (following, true);
+            stretch = following;
+inclusive = true;
         }
 
         return null;

@@ -33,7 +33,8 @@ internal static class CronValues
 
     private static bool TryReadRange(string range, bool stepped, int first, int last, out int from, out int count)
     {
-        (from, count) = (first, last - first + 1);
+        from = first;
+count = last - first + 1;
         if (range is "*" or "?") return true;
         var ends = range.Split('-');
         if (ends.Length > 2 || !TryParseValue(ends[0], last, out from)) return false;

@@ -28,7 +28,8 @@ internal static class CronWords
         if (!CronValues.TryRead(second, 0, 59, out var seconds) || !CronValues.TryRead(minute, 0, 59, out var minutes) || !CronValues.TryRead(hour, 0, 23, out var hours))
             return DescribeHashedTimes(second, minute, hour);
 
-        var (everyMinute, everyHour) = (minutes.Length == 60, hours.Length == 24);
+        var everyMinute = minutes.Length == 60;
+var everyHour = hours.Length == 24;
         if (seconds.Length == 60 && everyMinute && everyHour) return ("every second", true);
         if (everyMinute && everyHour && seconds.Length > 1 && FindEvenStep(seconds, 60) is { } s) return ($"every {ScheduleWords.Pluralize(s, "second")}", true);
         if (seconds is not [var at]) return DescribeFieldByField(second, minute, hour);

@@ -8,8 +8,11 @@ public sealed class EverySchedule : Schedule
 
     private readonly long seconds;
 
-    private EverySchedule(string text, string? timeZone, TimeSpan period) : base(text, timeZone) =>
-        (Period, this.seconds) = (period, period.Ticks / TimeSpan.TicksPerSecond);
+    private EverySchedule(string text, string? timeZone, TimeSpan period) : base(text, timeZone) 
+{
+Period = period;
+this.seconds = period.Ticks / TimeSpan.TicksPerSecond;
+}
 
     /// <summary>Whole seconds, at least one.</summary>
     public TimeSpan Period { get; }

@@ -32,7 +32,8 @@ internal static partial class QuartzCron
         if (item is "L" or "l") return Days[^1];
         if (WeekdayItemRegex().Match(item) is not { Success: true } shape) return null;
 
-        var (start, end) = (shape.Groups["from"].Value, shape.Groups["to"].Value);
+        var start = shape.Groups["from"].Value;
+var end = shape.Groups["to"].Value;
         if ((start is "*" or "" ? 1 : ParseDay(start)) is not { } from || (end.Length == 0 ? Saturday : ParseDay(end)) is not { } to) return null;
         if (!shape.Groups["step"].Success) return Days[from - 1] + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
 

@@ -7,7 +7,11 @@ namespace Dcron.Core.Schedules;
 /// </summary>
 public abstract class Schedule : IEquatable<Schedule>
 {
-    private protected Schedule(string text, string? timeZone) => (Text, TimeZone) = (text, timeZone);
+    private protected Schedule(string text, string? timeZone) 
+{
+Text = text;
+TimeZone = timeZone;
+}
 
     public string Text { get; }
 

@@ -21,7 +21,8 @@ public static class ScheduleParser
     /// <param name="problems">All errors, under the fields <c>schedule</c> and <c>timezone</c>. Empty on success.</param>
     public static bool TryParse(string? text, string? timeZone, JobId job, [NotNullWhen(true)] out Schedule? schedule, out IReadOnlyList<Problem> problems)
     {
-        (schedule, problems) = (SharedSchedules.Find(text ?? "", timeZone), []);
+        schedule = SharedSchedules.Find(text ?? "", timeZone);
+problems = [];
         if (schedule is not null) return true;
         var found = new List<Problem>();
         var zone = ZoneClock.Resolve(timeZone, found);

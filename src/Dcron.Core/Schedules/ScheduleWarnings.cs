@@ -32,7 +32,8 @@ public static class ScheduleWarnings
     // As in cron, a field that starts with a star does not count as restricted, even with a step.
     private static string? CheckBothDayFields(CronSchedule cron, string[] fields)
     {
-        var (day, weekday) = (fields[^3], fields[^1]);
+        var day = fields[^3];
+var weekday = fields[^1];
         if (day[0] is '*' or '?' || weekday[0] is '*' or '?') return null;
         if (CronValues.TryRead(day, 1, 31, out var days) && days.Length == 31 && AreSameWeekdays(weekday, "*")) return null;
         return $"'{cron.Text}' restricts both day fields, and in Dcron both must match, so it runs {Describe(cron)}. "

@@ -23,7 +23,9 @@ internal static partial class SystemdCalendar
     public static Translation? Translate(string text)
     {
         var words = new Queue<string>(CronFields.Split(text).Select((word, i) => i == 0 ? Shorthands.GetValueOrDefault(word, word) : word));
-        var (weekdays, date, time) = (TakeIfMatches(WeekdaysRegex()), TakeIfMatches(DateRegex()), TakeIfMatches(TimeRegex()));
+        var weekdays = TakeIfMatches(WeekdaysRegex());
+var date = TakeIfMatches(DateRegex());
+var time = TakeIfMatches(TimeRegex());
         if (words.Count > 1 || (weekdays ?? date ?? time) is null) return null;
         if (words.TryDequeue(out var zone) && ZoneClock.Resolve(zone, []) is null) return null;
 
@@ -31,13 +33,17 @@ internal static partial class SystemdCalendar
         var day = TranslateField(date, "day", "*");
         if (date?.Groups["fromEnd"].Success == true)
         {
-            if (day == "7/1" && weekday.Length == 3) (day, weekday) = ("*", weekday + "L");
+            if (day == "7/1" && weekday.Length == 3) {
+day = "*";
+weekday = weekday + "L";
+}
             else if (int.TryParse(day, NumberStyles.None, CultureInfo.InvariantCulture, out var back) && back > 0) day = back == 1 ? "L" : $"L-{back - 1}";
             else return Translation.Unsupported("Dcron counts only a single day back from the end of the month");
         }
         else if (weekday.Length == 3 && Array.IndexOf(["1-7", "8-14", "15-21", "22-28"], day) is >= 0 and var week)
         {
-            (day, weekday) = ("*", $"{weekday}#{week + 1}");
+            day = "*";
+weekday = $"{weekday}#{week + 1}";
         }
 
         string[] fields =

@@ -24,7 +24,11 @@ public sealed class CertificateAuthority
     // This CA's certificate, then for each predecessor, newest first, its cross-signature of its successor and its own certificate.
     private readonly ImmutableArray<X509Certificate2> lineage;
 
-    private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key) => (this.lineage, this.key) = (lineage, key.ExportPkcs8PrivateKeyPem());
+    private CertificateAuthority(ImmutableArray<X509Certificate2> lineage, ECDsa key) 
+{
+this.lineage = lineage;
+this.key = key.ExportPkcs8PrivateKeyPem();
+}
 
     /// <summary>The CA certificate, without the private key.</summary>
     public X509Certificate2 Certificate => lineage[0];

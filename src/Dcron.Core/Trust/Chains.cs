@@ -18,8 +18,11 @@ public static class Chains
     {
         using var chain = new X509Chain();
         var policy = chain.ChainPolicy;
-        (policy.TrustMode, policy.RevocationMode, policy.DisableCertificateDownloads) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck, true);
-        (policy.VerificationFlags, policy.VerificationTime) = (X509VerificationFlags.IgnoreNotTimeValid, now?.UtcDateTime ?? certificate.NotAfter);
+        policy.TrustMode = X509ChainTrustMode.CustomRootTrust;
+policy.RevocationMode = X509RevocationMode.NoCheck;
+policy.DisableCertificateDownloads = true;
+        policy.VerificationFlags = X509VerificationFlags.IgnoreNotTimeValid;
+policy.VerificationTime = now?.UtcDateTime ?? certificate.NotAfter;
         policy.CustomTrustStore.AddRange(roots.ToArray());
         policy.ExtraStore.AddRange(intermediates.Where(c => !IsRoot(c)).ToArray());
         try

@@ -38,7 +38,8 @@ public static class NodeKeys
     {
         using var ephemeral = ECDiffieHellman.Create(ECCurve.NamedCurves.nistP256);
         using var cipher = CreateCipher(ephemeral, key);
-        var (bytes, tag) = (Encoding.UTF8.GetBytes(text), new byte[TagSize]);
+        var bytes = Encoding.UTF8.GetBytes(text);
+var tag = new byte[TagSize];
         cipher.Encrypt(Nonce, bytes, bytes, tag);
         return $"{ExportPublicKey(ephemeral)}.{Convert.ToBase64String(bytes)}.{Convert.ToBase64String(tag)}";
     }

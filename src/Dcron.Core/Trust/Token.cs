@@ -33,7 +33,9 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     /// <param name="problem">An error message with a remedy. It never quotes the text.</param>
     public static bool TryParse(string? text, [NotNullWhen(true)] out Token? token, [NotNullWhen(false)] out string? problem)
     {
-        (token, problem, text) = (null, null, text?.Trim() ?? "");
+        token = null;
+problem = null;
+text = text?.Trim() ?? "";
         if (!text.StartsWith(Prefix, StringComparison.Ordinal))
             problem = $"This is not a Dcron token: tokens start with {Prefix}. Copy the whole token again.";
         else if (text.Split('_', 3) is not [_, var kind, { Length: >= BodyLength } body])

@@ -34,7 +34,8 @@ public static class TrustRules
     /// <returns>The same state instance if the report contains nothing new.</returns>
     public static TrustState RecordNodeReport(TrustState state, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
     {
-        var (cluster, named) = (state.Cluster, state.Cluster.FindByName(node.Name));
+        var cluster = state.Cluster;
+var named = state.Cluster.FindByName(node.Name);
         // Only an external CA can give a name a new key. An unknown node got its certificate from such a CA, or before a restore.
         if (cluster.FindByKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority()) return state;
         // Nodes that share a certificate would overwrite each other's reports forever, so the newest certificate wins.

@@ -17,7 +17,8 @@ public sealed class FieldLines
 
     public static FieldLines FromJson(string text)
     {
-        var (lines, bytes) = (new FieldLines(), Encoding.UTF8.GetBytes(text));
+        var lines = new FieldLines();
+var bytes = Encoding.UTF8.GetBytes(text);
         var reader = new Utf8JsonReader(bytes, new JsonReaderOptions { AllowMultipleValues = true });
         for (var (line, counted) = (1, 0); reader.Read(); counted = (int)reader.TokenStartIndex)
         {
@@ -36,7 +37,8 @@ public sealed class FieldLines
 
     public static FieldLines FromYaml(string text)
     {
-        var (lines, parser) = (new FieldLines(), new Parser(new StringReader(text)));
+        var lines = new FieldLines();
+var parser = new Parser(new StringReader(text));
         while (parser.MoveNext())
         {
             var line = (int)parser.Current!.Start.Line;

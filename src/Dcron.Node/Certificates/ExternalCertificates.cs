@@ -19,7 +19,8 @@ internal sealed class ExternalCertificates(string folder, ExternalCertificates.S
         {
             var found = source.Files.ReadChangeStamp() + TrustException.ReadFile(source.Authorities, text => text);
             if (found == stamp) return Task.FromResult(false);
-            var (before, next) = (Trust.Certificate, source.Read(Trust.Current.Cluster, Clock.GetUtcNow()));
+            var before = Trust.Certificate;
+var next = source.Read(Trust.Current.Cluster, Clock.GetUtcNow());
             if (next.IdentityOf(next.Certificate) != Trust.Identity)
                 throw new TrustException(
                     $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}");

@@ -66,7 +66,8 @@ internal sealed class AlertSettingsReader(SettingsReader all)
             if (root.Under(type) is var keys && keys.Keys().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
         ReadEach("channels", (name, keys) => ReadChannel(name, keys.ReadValidated("type", Types, ""), keys));
         ReadEach("letters", ReadDigest);
-        var (heartbeat, second) = (root.Under("heartbeat"), TimeSpan.FromSeconds(1));
+        var heartbeat = root.Under("heartbeat");
+var second = TimeSpan.FromSeconds(1);
         return new AlertSettings
         {
             Policy = new AlertPolicy(
@@ -144,14 +145,17 @@ internal sealed class AlertSettingsReader(SettingsReader all)
 
     private void ReadDigest(string name, SettingsReader keys)
     {
-        var (at, zone, window) = (keys.Text("at"), ReadTimeZone(keys), keys.Text("window", RunReportWindow.Default));
+        var at = keys.Text("at");
+var zone = ReadTimeZone(keys);
+var window = keys.Text("window", RunReportWindow.Default);
         var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
         var now = TimeProvider.System.GetUtcNow();
         if (!ScheduleParser.TryParse(cron, zone, JobId.Of("letter"), out var schedule, out _) || schedule.Next(DateTimeOffset.UnixEpoch) is null)
             keys.ReportInvalid("at", "a time of day or a cron schedule", "\"07:30\"");
         var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
         if (!RunReportWindow.TryParse(window, now, clock, out _, out _)) keys.ReportInvalid("window", $"a time such as {RunReportWindow.Examples}");
-        var (labels, owner) = (keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [], keys.Text("owner"));
+        var labels = keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [];
+var owner = keys.Text("owner");
         letters[name] = new DigestSettings(window, clock, labels.IsEmpty ? null : labels[0], owner.Length > 0 ? owner : null);
         mailServers[name] = ReadMailServer(null);
         channels.Add(new AlertChannel(name, "letter", PerHour)

@@ -17,7 +17,8 @@ internal static class ConfigLayers
     /// <exception cref="ConfigException">A file is missing or invalid.</exception>
     public static List<Setting> Load(IEnumerable<string> files, IEnumerable<Setting>? earlier = null)
     {
-        var (below, read) = (new Settings(Defaults.Concat(earlier ?? [])), new List<Setting>());
+        var below = new Settings(Defaults.Concat(earlier ?? []));
+var read = new List<Setting>();
         foreach (var settings in files.Select(file => HoconFile.Load(file, below)))
         {
             read.AddRange(settings);

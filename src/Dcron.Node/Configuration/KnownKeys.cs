@@ -80,7 +80,8 @@ internal sealed class KnownKeys
     public string? Suggest(string path)
     {
         // Look for a missing section first, because it has a larger edit distance than an unrelated sibling key.
-        var (typed, paths) = (HoconPath.Split(path), this.reference.All.Select(s => s.Path));
+        var typed = HoconPath.Split(path);
+var paths = this.reference.All.Select(s => s.Path);
         var longer = paths.Where(known => HasOneMoreSection(HoconPath.Split(known))).Order(StringComparer.Ordinal).ToList();
         return longer.Count > 0 ? string.Join(" or ", longer) : NearestWord.Find(path, paths);
 

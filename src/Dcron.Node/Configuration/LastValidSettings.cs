@@ -72,7 +72,8 @@ internal sealed record LastValidSettings(string Name, string Fingerprint, Immuta
 
     private static List<string> ReadFingerprintedLines(string path)
     {
-        var (lines, depth) = (new List<string>(), 0);
+        var lines = new List<string>();
+var depth = 0;
         try
         {
             foreach (var line in File.ReadLines(path).Select(line => line.Trim()).Where(line => line is not ([] or ['#', ..] or ['/', '/', ..])))

@@ -21,7 +21,9 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
     /// <inheritdoc cref="ChannelReader"/>
     public AlertSettings Read(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems)
     {
-        var (section, settings, found) = (HoconPath.Append($"{AlertSettings.Section}.channels", name), new Settings(), new List<Problem>());
+        var section = HoconPath.Append($"{AlertSettings.Section}.channels", name);
+var settings = new Settings();
+var found = new List<Problem>();
         var type = values.GetValueOrDefault("type", "");
         settings.Set(defaults);
         settings.Set($"{section}.type", type, Origin);

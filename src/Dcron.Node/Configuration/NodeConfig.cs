@@ -186,7 +186,8 @@ internal sealed record NodeConfig
     /// <exception cref="ConfigException">Lists all problems.</exception>
     public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment, HostIdentity? host = null)
     {
-        var (warnings, overlays) = (new List<string>(), ReadOverlays(options, environment));
+        var warnings = new List<string>();
+var overlays = ReadOverlays(options, environment);
         var given = GivenSettings.Load(files, overlays, warnings);
         var config = FromSettings(CrontabKeys.WithWritableDataDir(given, warnings), isDraft: false, host);
         var telemetry = TelemetrySettings.Read(new SettingsReader(config.Given).Under("dcron.telemetry"), environment, warnings);

@@ -54,15 +54,18 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         LimitDurations();
         CheckLimits();
         var trust = new TrustSettings(Keys);
-        var (trustFiles, httpsFiles) = (trust.Open(), trust.ReadHttpsFiles());
+        var trustFiles = trust.Open();
+var httpsFiles = trust.ReadHttpsFiles();
         var remotingPort = Keys.Number(RemotingPortKey, 0, IPEndPoint.MaxPort);
         var dataDir = Keys.FilePath(ConfigLayers.DataDirKey) ?? ConfigLayers.DataDirOf(settings.All);
-        var (name, namedAfter) = (ReadName(remotingPort, dataDir), Keys.Text("dcron.node.name").Length == 0 ? machine : null);
+        var name = ReadName(remotingPort, dataDir);
+var namedAfter = Keys.Text("dcron.node.name").Length == 0 ? machine : null;
         var tags = ReadTags();
         var roles = ReadRoles();
         var http = ReadHttpEndpoint();
         var stores = new StoreSettings(Keys, dataDir, roles);
-        var (journal, history) = (stores.ReadJournal(), stores.ReadHistory());
+        var journal = stores.ReadJournal();
+var history = stores.ReadHistory();
         var etcd = stores.ReadEtcd();
         // Use no membership table with SQLite, which is local to one node, or if the operator chose another split-brain strategy.
         var keepsMajority = Keys.Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
@@ -70,7 +73,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys dcro
         var findsSeeds = !roles.Contains(NodeRoles.Scheduler) && Keys.Text(KubernetesPods.SelectorKey).Trim().Length > 0;
         var seeds = ReadSeeds(keepsList || findsSeeds);
         var crontab = Keys.FilePath("dcron.first-start.crontab");
-        var (publicUrl, origins) = (ReadPublicUrl(), Keys.ReadValidatedList("dcron.http.origins", Origin));
+        var publicUrl = ReadPublicUrl();
+var origins = Keys.ReadValidatedList("dcron.http.origins", Origin);
         var webhooks = new DkronWebhooks(ReadWebhook("dcron.dkron.pre-webhook-"), ReadWebhook("dcron.dkron.webhook-"));
         var alerts = new AlertSettingsReader(Keys).Read();
         var access = AccessSettingsReader.Read(Keys, secured, warnings);

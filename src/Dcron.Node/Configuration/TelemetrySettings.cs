@@ -36,7 +36,9 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                 variables[name] = value;
         var reader = new Reader(keys, variables, warnings);
         if (reader.GetNormalizedVariable("OTEL_SDK_DISABLED") == "true") return null;
-        var (traces, metrics, logs) = (reader.ReadTarget("traces"), reader.ReadTarget("metrics"), reader.ReadTarget("logs"));
+        var traces = reader.ReadTarget("traces");
+var metrics = reader.ReadTarget("metrics");
+var logs = reader.ReadTarget("logs");
         return (traces ?? metrics ?? logs) is null ? null : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.SampleRatio());
     }
 
@@ -51,7 +53,8 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             if (!keys.IsOn(signal) || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint) return null;
             if (!Validate("ENDPOINT", Endpoint) || !Validate("PROTOCOL", Protocol) || !Validate("HEADERS", Headers)) return null;
 
-            var (url, isGrpc) = (new UriBuilder(endpoint), Option("PROTOCOL") == "grpc");
+            var url = new UriBuilder(endpoint);
+var isGrpc = Option("PROTOCOL") == "grpc";
             if (!isGrpc && (Setting("endpoint") is not null || !variables.ContainsKey(own + "ENDPOINT"))) url.Path = $"{url.Path.TrimEnd('/')}/v1/{signal}";
             string[] passed = ["HEADERS", "TIMEOUT", "COMPRESSION", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
             var options = passed.ToDictionary(option => Otlp + option, Option);

@@ -29,7 +29,8 @@ internal sealed class TrustSettings(SettingsReader keys)
     /// <summary>Opens the trust files and derives the node name and seeds from them. Returns null if the node has no certificate, or on an error.</summary>
     public TrustFiles? Open()
     {
-        var (own, issued) = (ReadCertificateFiles("dcron.trust"), keys.IsSet(ClusterKey));
+        var own = ReadCertificateFiles("dcron.trust");
+var issued = keys.IsSet(ClusterKey);
         var lifetime = keys.Duration(LifetimeKey, TimeSpan.FromMinutes(1), TimeSpan.FromDays(825));
         if (own is null && (keys.IsSet(AuthoritiesKey) || keys.Entries(NodesKey).Any()))
             keys.ReportProblem(CertificateKey, $"is not set, so {AuthoritiesKey} and {NodesKey} provide no protection", "/etc/dcron/node.pem");

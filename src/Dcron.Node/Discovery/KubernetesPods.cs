@@ -23,7 +23,8 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     /// <exception cref="StartException">The node is not in a pod with a service account.</exception>
     public static KubernetesPods Open(Config settings)
     {
-        var (account, podNamespace) = (HoconFile.FullPath(Text("service-account")), Text("namespace"));
+        var account = HoconFile.FullPath(Text("service-account"));
+var podNamespace = Text("namespace");
         if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
             throw ConfigurationError($"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead.");
         if (!File.Exists(Path.Combine(account, "token")))

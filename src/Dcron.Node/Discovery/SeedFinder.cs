@@ -70,7 +70,10 @@ internal sealed class SeedFinder(
             var own = await Task.WhenAll(pods.Select(pod => OwnAddress.ResolveAsync(pod, trust, clock, CancellationToken.None)));
             ImmutableArray<string> now = [.. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal)];
             if (!now.SequenceEqual(found)) log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
-            lock (gate) (found, answering) = (now, [.. now.Intersect(own.OfType<string>())]);
+            lock (gate) {
+found = now;
+answering = [.. now.Intersect(own.OfType<string>())];
+}
         }
         catch (IOException e)
         {

@@ -88,9 +88,11 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
 
     private void ParseValue(string path, string origin)
     {
-        var (line, before) = (scanner.Line, assignments.Count);
+        var line = scanner.Line;
+var before = assignments.Count;
         scanner.SkipBlank();
-        var (isOnNextLine, hasSection) = (scanner.Line > line, false);
+        var isOnNextLine = scanner.Line > line;
+var hasSection = false;
         while (true)
         {
             var parts = ParseParts(isInList: false);
@@ -138,7 +140,8 @@ internal sealed class HoconParser(HoconScanner scanner, string section, List<Ass
 
     private ValuePart.List ParseList()
     {
-        var (start, line) = (scanner.Position, scanner.Line);
+        var start = scanner.Position;
+var line = scanner.Line;
         var entries = ImmutableArray.CreateBuilder<ImmutableArray<ValuePart>>();
         scanner.Skip("[");
         for (scanner.SkipBlank(); !scanner.Skip("]"); scanner.SkipBlank())

@@ -82,7 +82,8 @@ internal sealed class HoconScanner(string text, string file)
 
     private char ReadEscape()
     {
-        var (from, column) = (line, at - lineStart + 1);
+        var from = line;
+var column = at - lineStart + 1;
         return Read(2) switch
         {
             [_, var same and ('"' or '\\' or '/')] => same,
@@ -112,7 +113,10 @@ internal sealed class HoconScanner(string text, string file)
     private char Advance()
     {
         var c = text[at++];
-        if (c == '\n') (line, lineStart) = (line + 1, at);
+        if (c == '\n') {
+line = line + 1;
+lineStart = at;
+}
         return c;
     }
 }

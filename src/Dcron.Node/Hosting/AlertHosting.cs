@@ -67,8 +67,10 @@ internal static class AlertHosting
 
     private static AlertSender CreateSender(IServiceProvider services, NodeConfig config, AlertSettings settings)
     {
-        var (site, clock) = (config.PublicUrl ?? GetOwnBaseUrl(config), TimeProvider.System);
-        var (http, tokens) = (services.GetRequiredService<HttpSender>(), services.GetRequiredService<OAuthTokens>());
+        var site = config.PublicUrl ?? GetOwnBaseUrl(config);
+var clock = TimeProvider.System;
+        var http = services.GetRequiredService<HttpSender>();
+var tokens = services.GetRequiredService<OAuthTokens>();
         return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
             Cluster = services.GetRequiredService<DcronSettings>().ClusterName,

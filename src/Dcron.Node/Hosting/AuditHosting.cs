@@ -21,7 +21,8 @@ internal static class AuditHosting
     /// <summary>Runs on every scheduler node, because the API nodes decide whether anything is recorded.</summary>
     public static void StartStore(ActorSystem system, NodeConfig config)
     {
-        var (store, maxAge) = (AuditStore.Create(config.Storage), config.Hocon.GetTimeSpan("dcron.audit.max-age"));
+        var store = AuditStore.Create(config.Storage);
+var maxAge = config.Hocon.GetTimeSpan("dcron.audit.max-age");
         system.ActorOf(Props.Create(() => new AuditActor(store, maxAge, TimeProvider.System)), AuditActor.Name);
         AtShutdown(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate, () => store.DisposeAsync().AsTask());
     }
@@ -34,7 +35,8 @@ internal static class AuditHosting
 
     private static AuditLog Open(IServiceProvider services)
     {
-        var (system, settings) = (services.GetRequiredService<ActorSystem>(), services.GetRequiredService<DcronSettings>());
+        var system = services.GetRequiredService<ActorSystem>();
+var settings = services.GetRequiredService<DcronSettings>();
         var link = new AuditLink(new ClusterPeers(system).Audits, settings.ClientTimeout / 2);
         var audit = new AuditLog(link, settings.NodeName, TimeProvider.System, system.Log);
         AtShutdown(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () => audit.CloseAsync(FinalFlushTimeout));

@@ -20,7 +20,12 @@ internal sealed class CrontabHost : IAsyncDisposable
     private readonly IHost host;
     private readonly SpoolServer? spool;
 
-    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool) => (this.host, Crontabs, this.spool) = (host, crontabs, spool);
+    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool) 
+{
+this.host = host;
+Crontabs = crontabs;
+this.spool = spool;
+}
 
     public NodeCrontabs Crontabs { get; }
 
@@ -37,7 +42,8 @@ internal sealed class CrontabHost : IAsyncDisposable
             return null;
         }
 
-        var (builder, clock) = (Host.CreateEmptyApplicationBuilder(null), TimeProvider.System);
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+var clock = TimeProvider.System;
         var crontabs = new NodeCrontabs(new SerilogLoggerFactory(log).CreateLogger("Crontab")) { Settings = config.Crontabs };
         builder.Services
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)

@@ -41,7 +41,8 @@ internal static class DcronAccess
     /// <summary>Starts the token subscriber on an API node.</summary>
     public static void SubscribeToTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
-        var (copy, authRequired) = (services.GetRequiredService<TokenCopy>(), services.GetRequiredService<AccessSettings>().Required);
+        var copy = services.GetRequiredService<TokenCopy>();
+var authRequired = services.GetRequiredService<AccessSettings>().Required;
         var scheduler = registry.Get<SchedulerProxy>();
         system.ActorOf(Props.Create(() => new TokenSubscriber(copy, scheduler, authRequired, TimeProvider.System)), TokenSubscriber.Name);
     }

@@ -52,7 +52,8 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
             return;
         }
 
-        var (text, existing) = (FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new HashSet<JobId>());
+        var text = FileText.Decode(await File.ReadAllBytesAsync(file, cancel));
+var existing = new HashSet<JobId>();
         // Release 0.2.0 may have started this import with different job names.
         foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
             if (await RetryUntilAvailableAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);

@@ -39,7 +39,9 @@ internal static class LinkedHost
 
     public static IHost Build(NodeConfig config, ILogger log, NodeCrontabs? crontabs = null)
     {
-        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), config.ActorSettings, new SystemdNotifier());
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+var settings = config.ActorSettings;
+var systemd = new SystemdNotifier();
         var port = new IPEndPoint(PortCheck.ResolveRemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
         builder.Services

@@ -173,7 +173,9 @@ internal static partial class NodeHost
     // Actors start in this order.
     private static AkkaConfigurationBuilder WithRoleActors(this AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services)
     {
-        var (settings, traces, clock) = (services.GetRequiredService<DcronSettings>(), config.Traces, TimeProvider.System);
+        var settings = services.GetRequiredService<DcronSettings>();
+var traces = config.Traces;
+var clock = TimeProvider.System;
         var contact = new ClusterContact(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Joinable : null);
         akka.WithMembership(settings, contact, MemberStore.Create(config.Storage), clock);
         if (config.HasRole(NodeRoles.Scheduler))

@@ -16,7 +16,9 @@ internal static class ReloadHosting
     public static AkkaConfigurationBuilder WithReloads(this AkkaConfigurationBuilder akka, NodeConfig built, IServiceProvider services) =>
         akka.WithActors((system, _) =>
         {
-            var (applied, actors, alerts) = (built, ReloadedSettings.For(system), services.GetService<Reloadable<AlertSettings>>());
+            var applied = built;
+var actors = ReloadedSettings.For(system);
+var alerts = services.GetService<Reloadable<AlertSettings>>();
             services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(next =>
             {
                 Apply(applied, next, actors);
@@ -32,7 +34,8 @@ internal static class ReloadHosting
         // Apply the runner policy first, so that it already covers jobs that match the new tags.
         if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
-        var (agreed, published) = (ConfigReload.GetAgreedSettings(next), actors.Profile.Value);
+        var agreed = ConfigReload.GetAgreedSettings(next);
+var published = actors.Profile.Value;
         var exposure = Exposure.FindProblems(next, Environment.IsPrivilegedProcess).ToList() is { Count: > 0 } found ? NodeProblems.Join(found) : null;
         var isSame = next.Tags.SequenceEqual(before.Tags) && agreed.SequenceEqual(ConfigReload.GetAgreedSettings(before));
         if (!isSame || (next.ReloadProblem, exposure) != (published?.ReloadProblem, published?.Exposure))

@@ -154,7 +154,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         var needsRestart = RestartNotice(pending);
         hostConfig?.Set(ConfigReload.Merge(hostConfig.Value, read) with { ReloadProblem = needsRestart });
         ProcessConfig.Set(next);
-        (reloaded, reloadProblem) = (next, needsRestart);
+        reloaded = next;
+reloadProblem = needsRestart;
         if (read.Crontabs.WatchesAny && read.CrontabFolder == before.CrontabFolder) SaveLastValidSettings(read);
 
         // The outcome is logged if either level allows it.

@@ -47,7 +47,9 @@ internal sealed class StandaloneHost(Reloader reloader, Lazy<OutageState> outage
         if (web is not null) await web.DisposeAsync();
         if (alerts is not null) await alerts.StopAsync();
         alerts?.Dispose();
-        (reloads, web, alerts) = (null, null, null);
+        reloads = null;
+web = null;
+alerts = null;
     }
 
     private async Task<IHost> StartAlertsAsync(NodeConfig config, StandaloneStatus probe)

@@ -34,7 +34,8 @@ internal sealed class StoreOutageLog
         }
 
         var repeats = suppressed > 0 ? $" {suppressed} similar errors since the last report are logged at level debug." : "";
-        (loggedAt, suppressed) = (at, 0);
+        loggedAt = at;
+suppressed = 0;
         return $"The store is unavailable; requests are retried: {outage.Message.TrimEnd('.')}.{repeats}";
     }
 }

@@ -47,7 +47,8 @@ internal static class CertifyVerb
     private static void Run(string folder, string[] nodes, string[] more, DateTimeOffset now, TextWriter output)
     {
         ValidateArguments(folder, nodes, more);
-        var (authorityFile, rootFile) = (Path.Combine(folder, AuthorityFile), Path.Combine(folder, RootFile));
+        var authorityFile = Path.Combine(folder, AuthorityFile);
+var rootFile = Path.Combine(folder, RootFile);
         // Running nodes would refuse the certificates of a new authority.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
         var authority = isNew ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)

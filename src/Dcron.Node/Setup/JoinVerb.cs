@@ -76,7 +76,8 @@ internal static class JoinVerb
     private static async Task<JoinAnswer> SaveKeyAndRequestAsync(ECDsa key, string file, Func<Task<JoinAnswer>> ask)
     {
         var folder = Path.GetDirectoryName(file)!;
-        var (hadFolder, hadKey) = (Directory.Exists(folder), File.Exists(file));
+        var hadFolder = Directory.Exists(folder);
+var hadKey = File.Exists(file);
         PrivateFile.CreateFolder(folder);
         PrivateFile.Write(file, key.ExportPkcs8PrivateKeyPem());
         try

@@ -134,7 +134,9 @@ internal sealed class NodeDraft
     /// <returns>A message about the store, or null if there is none.</returns>
     public string? Commit(NodeConfig config, IssuedCertificate issued, ECDsa key, string? storeGrant)
     {
-        var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.GetPath(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
+        var folder = TrustFiles.FolderIn(DataDir);
+var file = NodeFile.GetPath(DataDir);
+var aside = $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
         if (!Has(InheritedVariables.Key) && !HasRunBefore()) Set(InheritedVariables.Key, InheritedVariables.Minimal);
         if (!Has(CrontabKeys.FlavorKey) && !HasRunBefore() && SystemCron.Detect().Flavor is var cron && cron != CronFlavor.Debian)
             Set(CrontabKeys.FlavorKey, cron.Name);

@@ -18,7 +18,8 @@ internal static class NodeFileRestore
     public static async Task RunAsync(SetupCall call, CancellationToken cancel)
     {
         var draft = new NodeDraft(call);
-        var (trust, hasFile) = (TrustFiles.FolderIn(draft.DataDir), File.Exists(NodeFile.GetPath(draft.DataDir)));
+        var trust = TrustFiles.FolderIn(draft.DataDir);
+var hasFile = File.Exists(NodeFile.GetPath(draft.DataDir));
         if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey))) return;
         if (!Directory.Exists(trust))
         {

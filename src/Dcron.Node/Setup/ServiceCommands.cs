@@ -66,7 +66,8 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         if (parsed.GetValue(name) != Supervision.DefaultName || parsed.GetValue(options.DataDir) is not (null or ServiceUnit.DataDir))
             throw new StartException(NodeExitCode.Usage, $"On Linux, the service is always named dcrond, and its data is in {ServiceUnit.DataDir}.");
 
-        var (output, machine) = (parsed.InvocationConfiguration.Output, new SystemdMachine(clock));
+        var output = parsed.InvocationConfiguration.Output;
+var machine = new SystemdMachine(clock);
         var service = new SystemdService(machine);
         var plan = verb == "install"
             ? await service.PlanInstallAsync(AppContext.BaseDirectory, parsed.GetValue(replaceCron), PlanSetup(parsed, machine))

@@ -30,7 +30,8 @@ internal sealed class SystemdService(SystemdMachine machine)
         if (links.Keys.FirstOrDefault(link => Path.Exists(machine.ResolvePath(link)) && !IsOwnLink(link)) is { } taken)
             throw Refusal($"{taken} already exists. Move it away first.");
 
-        var (cron, version) = (SystemCron.Detect(machine.Root), $"{Current}-{Release.Version}");
+        var cron = SystemCron.Detect(machine.Root);
+var version = $"{Current}-{Release.Version}";
         List<ServiceChange> changes = setup is null ? [] : [setup];
         changes.Add(ServiceChange.FromAction($"Write {UnitFile}", () => File.WriteAllLines(machine.ResolvePath(UnitFile), unit.Render(shipped, cron))));
         changes.Add(ServiceChange.FromAction($"Copy the programs to {version}, and create the links {string.Join(", ", links.Keys)}", () =>

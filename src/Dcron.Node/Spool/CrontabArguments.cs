@@ -34,7 +34,9 @@ internal sealed record CrontabArguments
     /// <exception cref="CrontabException"/>
     public static CrontabArguments Parse(string[] args)
     {
-        var (parsed, rest, files) = (new CrontabArguments(), new Queue<string>(args), new List<string>());
+        var parsed = new CrontabArguments();
+var rest = new Queue<string>(args);
+var files = new List<string>();
         while (rest.TryDequeue(out var word) && word != "--")
         {
             if (word is ['-', _, ..]) parsed = parsed.WithOptions(word[1..], rest);

@@ -30,7 +30,10 @@ internal sealed class SpoolServer : IAsyncDisposable
 
     private SpoolServer(Socket listener, Func<Account, SpoolMessage, SpoolMessage> perform, ILogger log, TimeProvider clock)
     {
-        (this.listener, this.perform, this.log, this.clock) = (listener, perform, log, clock);
+        this.listener = listener;
+this.perform = perform;
+this.log = log;
+this.clock = clock;
         accepting = Task.Run(AcceptAsync, CancellationToken.None);
     }
 

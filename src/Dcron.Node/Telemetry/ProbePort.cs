@@ -47,7 +47,8 @@ internal sealed class ProbePort : IAsyncDisposable
     /// <summary>Reports the readiness of this host from now on.</summary>
     public void TrackHost(IHost host)
     {
-        var (readiness, lifetime) = (host.Services.GetRequiredService<Readiness>(), host.Services.GetRequiredService<IHostApplicationLifetime>());
+        var readiness = host.Services.GetRequiredService<Readiness>();
+var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
         var crontabs = host.Services.GetService<NodeCrontabs>();
         isReady = () => readiness.IsReady && crontabs?.WhyNoLineRuns is null && !lifetime.ApplicationStopping.IsCancellationRequested;
     }

@@ -67,7 +67,8 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
             if (named.ReadChangeStamp() is var stamp && stamp != fileCertificate.Stamp)
             {
                 var (certificate, between) = named.Read();
-                (fileCertificate, lastWarning) = ((stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true)), null);
+                fileCertificate = (stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true));
+lastWarning = null;
                 log.LogInformation("HTTPS is using the certificate in {File}, valid until {End:u}", named.Certificate, Chains.ValidUntil(certificate));
             }
         }

@@ -74,7 +74,8 @@ internal sealed class JoinService(
 
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
     {
-        var (node, cancel) = (request.Node, http.RequestAborted);
+        var node = request.Node;
+var cancel = http.RequestAborted;
         var invitation = await ValidateInvitationAsync(http, request.Token, node.Key);
         CheckHosts(request.Hosts);
         if (!IsWellFormed(request) || NodeAddress.Parse(node.Remoting) is not { } remoting || !request.Hosts.Contains(remoting.Host))

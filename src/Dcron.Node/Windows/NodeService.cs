@@ -19,7 +19,9 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
 
     public int RunToEnd()
     {
-        (ServiceName, CanShutdown, AutoLog) = (Supervision.DefaultName, true, false);
+        ServiceName = Supervision.DefaultName;
+CanShutdown = true;
+AutoLog = false;
         Run(this);
         return ExitCode;
     }

@@ -27,7 +27,8 @@ internal sealed class StartReport : IDisposable
     /// <exception cref="StartException">The node exited during startup.</exception>
     public static async Task AwaitAsync(Action<string> start, CancellationToken cancel)
     {
-        var (id, rights) = (Guid.NewGuid().ToString(), new PipeSecurity());
+        var id = Guid.NewGuid().ToString();
+var rights = new PipeSecurity();
         rights.AddAccessRule(new(new SecurityIdentifier(WellKnownSidType.AuthenticatedUserSid, null), PipeAccessRights.ReadWrite, AccessControlType.Allow));
         await using var pipe = NamedPipeServerStreamAcl.Create(
             Prefix + id, PipeDirection.In, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous, inBufferSize: 64 * 1024, outBufferSize: 0, rights);

@@ -32,7 +32,8 @@ internal sealed partial class CronLock(CrontabMachine machine, CronFlavor flavor
             if (held is null || !FileStatus.ForHandle(held).IsSameFile(present)) Acquire(isNew: present is null);
             // Clear cron's pid only after the caller has received CronHasRun, so that a crash cannot lose that fact.
             else if (!cronHasRun && present!.Size > 0) RandomAccess.SetLength(held, 0);
-            (IsCronRunning, Problem) = (false, null);
+            IsCronRunning = false;
+Problem = null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -36,7 +36,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         zone ??= new MachineZone(Machine, clock);
         zone.Refresh();
 
-        var (listed, listErrors) = (new HashSet<string>(), new Dictionary<string, string>());
+        var listed = new HashSet<string>();
+var listErrors = new Dictionary<string, string>();
         var wereMisnamed = misnamed.ToList();
         misnamed.Clear();
         if (settings.File is { } single) Discover(single, PathKind.Standalone, listed, listErrors);
@@ -56,7 +57,8 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
         var cronHasRun = cron?.ConsumeCronHasRun() == true;
         if (!hasChanged && !cronHasRun && booted.Count == 0 && problems.SequenceEqual(lastProblems)) return null;
         lastProblems = problems;
-        var (before, result) = (last, BuildResult(problems, booted) with { CronHasRun = cronHasRun });
+        var before = last;
+var result = BuildResult(problems, booted) with { CronHasRun = cronHasRun };
         last = result;
         return before is null || ShouldReport(result, before) ? result : null;
     }
@@ -152,8 +154,13 @@ public sealed class CrontabWatcher(CrontabSettings settings, string node, string
     /// <summary>Records, once per boot, the paths whose <c>@reboot</c> lines are due. Returns false if nothing was claimed.</summary>
     private bool ClaimReboot(IEnumerable<string> unlisted)
     {
-        var (forCron, forOthers, forStandalone) = (false, false, false);
-        if (!hasCheckedMarker && cron is { IsHeld: true }) (hasCheckedMarker, forCron) = (true, cron.ClaimReboot());
+        var forCron = false;
+var forOthers = false;
+var forStandalone = false;
+        if (!hasCheckedMarker && cron is { IsHeld: true }) {
+hasCheckedMarker = true;
+forCron = cron.ClaimReboot();
+}
         if (last is null)
         {
             var boot = Machine.GetBootId(clock);

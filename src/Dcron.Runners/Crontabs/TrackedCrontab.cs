@@ -53,7 +53,9 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
 
     public void AcceptVanishing()
     {
-        (accepted, pending, Memory) = (pending, null, WatchedFileState.None);
+        accepted = pending;
+pending = null;
+Memory = WatchedFileState.None;
         Read(accepted!);
     }
 
@@ -97,7 +99,9 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
     private void Read(CrontabSnapshot snapshot)
     {
         lookups.Clear();
-        (IsRead, Added, Hints) = (false, [], []);
+        IsRead = false;
+Added = [];
+Hints = [];
         // Deleting a file removes its jobs. A directory that is gone is more likely a lost mount or a failed deployment.
         isDirectoryMissing = snapshot.Entry is null && Memory.Lines.Count > 0 && !Directory.Exists(Folder);
         if (isDirectoryMissing)
@@ -108,7 +112,9 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
 
         if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
         {
-            (Lines, Memory, problems) = ([], WatchedFileState.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
+            Lines = [];
+Memory = WatchedFileState.None;
+problems = File.IsStandalone ? [$"{File.Path}: the file does not exist"] : [];
             IsRead = true;
             return;
         }
@@ -129,13 +135,16 @@ internal sealed class TrackedCrontab(WatchedFile file, WatchedFileState memory, 
 
         if (snapshot.WhyNotRunnable(File, lastUid, machine) is { } refusal)
         {
-            (Lines, problems) = ([], [$"{File.Path}: the file does not run: {refusal}"]);
+            Lines = [];
+problems = [$"{File.Path}: the file does not run: {refusal}"];
             return;
         }
 
         var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
         Added = [.. reading.Lines.ExceptBy(Lines.Select(line => line.Job.Name), line => line.Job.Name)];
-        (Lines, Memory, IsRead) = (reading.Lines, reading.Memory, !(reading.IsIgnored && lookups.ContainsValue(null)));
+        Lines = reading.Lines;
+Memory = reading.Memory;
+IsRead = !(reading.IsIgnored && lookups.ContainsValue(null));
         problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(Describe)];
         Hints = [.. reading.Hints.Take(MaxProblems).Select(Describe)];
         if (reading.IsIgnored) problems[0] += ". As under cron, no line of this file runs until its errors are fixed";

@@ -55,7 +55,10 @@ internal sealed class WatcherStateFile(string folder, FallbackFolder fallback)
                 if (to == path) PrivateFile.CreateFolder(folder);
                 PrivateFile.Write(to, text);
             });
-            if (cause is null) (stored, SaveProblem) = (text, null);
+            if (cause is null) {
+stored = text;
+SaveProblem = null;
+}
             else SaveProblem = $"{path}: cannot write the file. Crontabs still run, but a reboot may rename edited lines. {cause}";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -37,7 +37,8 @@ internal static class HttpRequests
     /// <summary>The headers that identify the attempt.</summary>
     public static IEnumerable<(string Name, string Value)> GetAttemptHeaders(Run run)
     {
-        var (id, execution) = (run.Attempt.Id, run.Attempt.Id.Execution.ToString());
+        var id = run.Attempt.Id;
+var execution = run.Attempt.Id.Execution.ToString();
         yield return ("Idempotency-Key", execution);
         yield return ("X-Dcron-Job", id.Execution.Job.Value);
         yield return ("X-Dcron-Execution-Id", execution);

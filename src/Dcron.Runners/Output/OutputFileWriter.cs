@@ -36,7 +36,9 @@ internal sealed class OutputFileWriter
 
     public OutputFileWriter(OutputFile file, TimeProvider clock)
     {
-        (File, this.clock, path) = (file, clock, file.AppearsComplete ? file.PartPath : file.FullPath);
+        File = file;
+this.clock = clock;
+path = file.AppearsComplete ? file.PartPath : file.FullPath;
         _ = CopyAsync();
     }
 
@@ -140,7 +142,8 @@ internal sealed class OutputFileWriter
         lock (gate)
         {
             if (!failure.TrySetResult(why) || why is null) return;
-            (isClosed, pending) = (true, new());
+            isClosed = true;
+pending = new();
             Signal(ref arrived);
             Signal(ref room);
             // Closing can block too.
@@ -174,7 +177,8 @@ internal sealed class OutputFileWriter
     private void RecreateFile()
     {
         using var removed = stream!;
-        var (length, buffer) = (removed.Position, new byte[MaxPending]);
+        var length = removed.Position;
+var buffer = new byte[MaxPending];
         path = File.PartPath;
         Open();
         for (long at = 0; at < length;)

@@ -9,7 +9,8 @@ internal static class CountedTimeouts
     public static async Task WaitCountedAsync(this Task task, TimeSpan timeout, TimeProvider clock)
     {
         if (task.IsCompleted) return;
-        var (left, expired) = (Ticks, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var left = Ticks;
+var expired = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var timer = clock.CreateTimer(_ => Count(), null, timeout / Ticks, timeout / Ticks);
         await Task.WhenAny(task, expired.Task);
 

@@ -23,7 +23,10 @@ public sealed class FallbackFolder(string folder)
     {
         lock (Gate)
         {
-            if (!hasSearched || (found is not null && !IsPrivateToNode(found))) (found, hasSearched) = (Search(), true);
+            if (!hasSearched || (found is not null && !IsPrivateToNode(found))) {
+found = Search();
+hasSearched = true;
+}
             return found;
         }
     }

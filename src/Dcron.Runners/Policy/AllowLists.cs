@@ -54,7 +54,8 @@ internal sealed class AllowLists
         if (!Path.IsPathFullyQualified(program)) throw programs.Refusal($"the program '{program}' without its whole path");
 
         // Check both the name and the link target, because BusyBox is a shell under one name and echo under another.
-        var (named, real) = (RealPath.ResolveParent(program), RealPath.Resolve(program));
+        var named = RealPath.ResolveParent(program);
+var real = RealPath.Resolve(program);
         programs.Check($"the program '{named}'", entry => MatchesProgram(entry, named));
         programs.Check($"the program '{real}', to which '{named}' leads", entry => MatchesProgram(entry, real) || RealPath.Resolve(entry) == real);
         return named;

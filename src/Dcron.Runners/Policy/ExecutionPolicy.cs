@@ -22,7 +22,9 @@ public sealed class ExecutionPolicy
         nodeLists = new AllowLists(Section, options.Allow, protectedPaths);
         nodeListsOnly = [nodeLists];
         labelLists = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
-        (PrivateOutputFiles, CompleteOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.CompleteOutputFiles, options.OutputFileLimit);
+        PrivateOutputFiles = options.PrivateOutputFiles;
+CompleteOutputFiles = options.CompleteOutputFiles;
+OutputFileLimit = options.OutputFileLimit;
     }
 
     /// <summary>Whether only the job's account may read its output files.</summary>

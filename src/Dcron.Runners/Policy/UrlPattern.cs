@@ -26,7 +26,8 @@ internal static class UrlPattern
     public static string Normalized(string path)
     {
         for (var i = 0; i < MaxDecodings; i++) path = Uri.UnescapeDataString(path);
-        var (segments, isFolder) = (new List<string>(), false);
+        var segments = new List<string>();
+var isFolder = false;
         foreach (var segment in path.Split(['/', '\\']))
         {
             // Servlet containers drop path parameters, so "..;x" is "..".

@@ -33,7 +33,11 @@ internal sealed class SecretMask
         unquoted = [.. stripped.Select(one => one.Unquoted).Where(form => form.Length >= MinUnquotedLength).DistinctBy(form => Encoding.Latin1.GetString(form))];
     }
 
-    private SecretMask(SecretMask other) => (exact, unquoted) = (other.exact, other.unquoted);
+    private SecretMask(SecretMask other) 
+{
+exact = other.exact;
+unquoted = other.unquoted;
+}
 
     public static string Hide(byte[][] forms, string text)
     {
@@ -52,7 +56,8 @@ internal sealed class SecretMask
         var hidden = new bool[bytes.Length];
         heldHidden.CopyTo(hidden, 0);
         var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
-        (held, heldHidden) = (bytes[sure..], hidden[sure..]);
+        held = bytes[sure..];
+heldHidden = hidden[sure..];
         return ApplyMask(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
     }
 
@@ -66,11 +71,14 @@ internal sealed class SecretMask
     private int MarkUnquoted(byte[] bytes, bool[] hidden)
     {
         if (!bytes.AsSpan().ContainsAny(Quoting)) return Mark(unquoted, bytes, positions: [], hidden);
-        var (text, positions, count) = (new byte[bytes.Length], ArrayPool<int>.Shared.Rent(bytes.Length), 0);
+        var text = new byte[bytes.Length];
+var positions = ArrayPool<int>.Shared.Rent(bytes.Length);
+var count = 0;
         for (var i = 0; i < bytes.Length; i++)
         {
             if (Quoting.Contains(bytes[i])) continue;
-            (text[count], positions[count]) = (bytes[i], i);
+            text[count] = bytes[i];
+positions[count] = i;
             count++;
         }
 

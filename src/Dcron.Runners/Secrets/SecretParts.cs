@@ -35,7 +35,8 @@ internal static partial class SecretParts
     {
         if (found.Groups["bare"] is { Success: true, Value: var bare }) return [bare.TrimEnd(), .. ValueEnds.Select(end => bare.Split(end)[0].TrimEnd())];
         var quoted = found.Groups["quoted"].Value;
-        var (inner, closing) = (quoted[1..^1], quoted[^1..]);
+        var inner = quoted[1..^1];
+var closing = quoted[^1..];
         return [inner, inner.Replace(closing + closing, closing, StringComparison.Ordinal), closing == "\"" ? FromJson(quoted) ?? inner : inner];
     }
 

@@ -19,7 +19,9 @@ public static class FirstProcess
     {
         var own = OwnProgram.CommandLine;
         var start = new ProcessStartInfo(own[0], [.. own.Skip(1), .. arguments]) { UseShellExecute = false };
-        var (clock, restarts, exitCode) = (TimeProvider.System, new NodeRestarts(), 0);
+        var clock = TimeProvider.System;
+var restarts = new NodeRestarts();
+var exitCode = 0;
         using var node = new SignalledNode();
         while (true)
         {
@@ -65,7 +67,8 @@ public static class FirstProcess
             {
                 if (Stopped.IsCompleted) return null;
                 process.Start();
-                (pid, isRestartRequested) = (process.Id, false);
+                pid = process.Id;
+isRestartRequested = false;
             }
 
             await process.WaitForExitAsync();

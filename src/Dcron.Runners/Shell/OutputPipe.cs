@@ -25,7 +25,11 @@ internal sealed class OutputPipe
     /// <param name="ahead">The backlog of another pipe, which goes into the output first.</param>
     public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock, PipeBacklog? own = null, PipeBacklog? ahead = null)
     {
-        (this.output, this.files, this.clock, this.own, this.ahead) = (output, files, clock, own, ahead);
+        this.output = output;
+this.files = files;
+this.clock = clock;
+this.own = own;
+this.ahead = ahead;
         Closed = ReadAsync(from);
     }
 
@@ -58,7 +62,8 @@ internal sealed class OutputPipe
 
     private async Task CaptureAsync(Stream from)
     {
-        var (buffer, count) = (new byte[SmallBufferSize], 0);
+        var buffer = new byte[SmallBufferSize];
+var count = 0;
         try
         {
             while ((count = await from.ReadAsync(buffer.AsMemory(0, own?.GetNextReadSize(count, buffer.Length) ?? buffer.Length))) > 0)

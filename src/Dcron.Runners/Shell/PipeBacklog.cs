@@ -49,7 +49,8 @@ internal sealed class PipeBacklog(Stream stdout)
         {
             if (isClosed || !(isReading || IsReadable)) return Task.CompletedTask;
 
-            (waiter, remaining) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), MaxBacklog);
+            waiter = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+remaining = MaxBacklog;
             return waiter.Task;
         }
     }

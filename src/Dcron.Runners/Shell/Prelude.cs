@@ -14,7 +14,8 @@ internal static class Prelude
     /// <param name="steps">Shell commands, which must not contain job-supplied text. If one fails, the job does not start.</param>
     public static Launch Wrap(Launch launch, IEnumerable<string> steps)
     {
-        var (script, environment) = (steps.ToList(), launch.Environment.ToDictionary());
+        var script = steps.ToList();
+var environment = launch.Environment.ToDictionary();
         // Set variables such as LD_PRELOAD last. Otherwise a job's code would run inside setpriv, as root and before any limit applies.
         foreach (var (name, value) in launch.Environment.Where(variable => IsShellIdentifier(variable.Key) && CodeVariables.AffectsAllPrograms(variable.Key)))
         {

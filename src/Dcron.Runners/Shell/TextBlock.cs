@@ -12,7 +12,8 @@ internal static class TextBlock
         var size = 0;
         foreach (var (name, value) in variables) size += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value) + 2;
 
-        var (block, at) = (new byte[size], 0);
+        var block = new byte[size];
+var at = 0;
         foreach (var (name, value) in variables)
         {
             at += Encoding.UTF8.GetBytes(name, block.AsSpan(at));

@@ -23,8 +23,13 @@ internal sealed class UnixChild : ChildProcess
     private bool isStopping;
     private bool isGrandchild;
 
-    private UnixChild(int pid, Stream output, AnonymousPipeServerStream? input, Unix unix) =>
-        (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
+    private UnixChild(int pid, Stream output, AnonymousPipeServerStream? input, Unix unix) 
+{
+Pid = pid;
+this.output = output;
+this.input = input;
+this.unix = unix;
+}
 
     /// <inheritdoc cref="Launch.SamplesMemory"/>
     public bool SamplesMemory { get; private init; }
@@ -49,7 +54,9 @@ internal sealed class UnixChild : ChildProcess
             var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, SamplesMemory = launch.SamplesMemory };
             Reaper.Watch(child);
             if (child.Exited.IsCompleted) child.output = DrainIfClosed(output);
-            (output, errors, input) = (null, null, null);
+            output = null;
+errors = null;
+input = null;
             return child;
         }
         catch (IOException fault)

@@ -16,7 +16,12 @@ public sealed class SidecarProcess
     private readonly ProcessIdentity identity;
     private readonly string pidFile;
 
-    private SidecarProcess(ProcessIdentity identity, string pidFile, string mark) => (this.identity, this.pidFile, Mark) = (identity, pidFile, mark);
+    private SidecarProcess(ProcessIdentity identity, string pidFile, string mark) 
+{
+this.identity = identity;
+this.pidFile = pidFile;
+Mark = mark;
+}
 
     public int Pid => identity.Pid;
 

@@ -31,7 +31,9 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
 
     public async Task<string> CheckAsync(CancellationToken cancel)
     {
-        var (streams, events, snapshots) = (0, 0L, 0);
+        var streams = 0;
+var events = 0L;
+var snapshots = 0;
         foreach (var (id, _, deleted, highest) in ReadStreams())
         {
             var from = 1L;
@@ -39,7 +41,8 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
             {
                 var (found, _) = await target.ReadAsync(id, from, page[^1].SequenceNr, cancel);
                 if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false)) throw ICopyPart.VerificationFailed($"the stream '{id}' from event {from}");
-                (from, events) = (page[^1].SequenceNr + 1, events + page.Length);
+                from = page[^1].SequenceNr + 1;
+events = events + page.Length;
             }
 
             if ((await target.ReadAsync(id, from, long.MaxValue, cancel)).Events.Count > 0 || (await target.ReadAsync(id, 0, 0, cancel)).Highest != highest)
@@ -49,7 +52,8 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
 
         foreach (var snapshot in ReadSnapshots())
         {
-            var (id, number) = (snapshot.Metadata.PersistenceId, snapshot.Metadata.SequenceNr);
+            var id = snapshot.Metadata.PersistenceId;
+var number = snapshot.Metadata.SequenceNr;
             var found = await target.LoadAsync(id, number, cancel);
             if (found?.Metadata.SequenceNr != number || !((RawPayload)snapshot.Snapshot).IsSameAs(found.Snapshot))
                 throw ICopyPart.VerificationFailed($"snapshot {number} of '{id}'");

@@ -59,7 +59,8 @@ internal sealed class TargetJournal : IAsyncDisposable
         var client = new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new());
         system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
         var plugins = Persistence.Instance.Apply(system);
-        (journal, snapshots) = (plugins.JournalFor(""), plugins.SnapshotStoreFor(""));
+        journal = plugins.JournalFor("");
+snapshots = plugins.SnapshotStoreFor("");
         listener = system.ActorOf(Props.Create(() => new Listener(answers.Writer)));
         database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }

@@ -54,7 +54,9 @@ public sealed partial class EtcdExecutionStore
         {
             RangeRequest Range(string job) => new() { Key = keys.AttemptsFrom(job, from), RangeEnd = keys.AttemptsFrom(job, through + 1), KeysOnly = true };
             if (jobs is not null) return [.. await ReadForJobsAsync(jobs, Range, kv => EtcdHistoryKeys.ParseExecutionId(keys.PathOfAttempt(kv.Key)), cancel)];
-            var (ids, start, end) = (new HashSet<ExecutionId>(), keys.IndexFrom(through), keys.IndexFrom(from - 1));
+            var ids = new HashSet<ExecutionId>();
+var start = keys.IndexFrom(through);
+var end = keys.IndexFrom(from - 1);
             await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize))
                 if (keys.ParseIndexKey(kv.Key) is (false, var path)) ids.Add(EtcdHistoryKeys.ParseExecutionId(path));
             return ids;

@@ -36,7 +36,9 @@ public sealed partial class EtcdExecutionStore : IRowStore
     /// <param name="maxBytes">The size limit, above which the largest job histories are trimmed. Packs may use half of it.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
-        (this.settings, sizeLimit, this.clock) = (settings, HistoryLimit.ForEtcd(maxBytes), clock);
+        this.settings = settings;
+sizeLimit = HistoryLimit.ForEtcd(maxBytes);
+this.clock = clock;
         connection = new EtcdConnection(settings, clock);
         keys = new EtcdHistoryKeys(settings.KeyPrefix + "h/");
         schema = new EtcdSchema(connection, keys);
@@ -136,7 +138,8 @@ public sealed partial class EtcdExecutionStore : IRowStore
         var room = sizeLimit.Bytes - packs.Bytes;
         if (await eviction.EvictAsync(room, room - sizeLimit.Slack, cancel) is [_, ..] jobs)
             LastEviction = HistoryEviction.ForJobs(clock.GetUtcNow(), sizeLimit, jobs);
-        (bytesSinceMeasurement, packedWhenMeasured) = (0, sizeLimit.Bytes - room);
+        bytesSinceMeasurement = 0;
+packedWhenMeasured = sizeLimit.Bytes - room;
     }
 
     internal static async Task<T> WrapErrorsAsync<T>(Func<Task<T>> work)

@@ -29,7 +29,8 @@ internal sealed class EtcdHistoryEviction(
         // Repeat if removing output freed less than estimated.
         while (jobs.Sum(job => job.Bytes) > targetBytes)
         {
-            var (toDelete, withOutput) = (new List<ByteString>(), new List<(JobHistory Job, int Index)>());
+            var toDelete = new List<ByteString>();
+var withOutput = new List<(JobHistory Job, int Index)>();
             foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], targetBytes)))
             {
                 toDelete.AddRange(job.Keys.Skip(cut.Records).Reverse());
@@ -51,7 +52,8 @@ internal sealed class EtcdHistoryEviction(
         await foreach (var kv in scan.ReadAllEntriesAsync(cancel))
         {
             var (isSkip, path) = keys.ParseIndexKey(kv.Key);
-            var ((name, due), size) = (EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path), EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size);
+            var (name, due) = EtcdHistoryKeys.ParseJobAndDueTime(isSkip, path);
+var size = EtcdHistoryValues.ParseSizeAndEndTime(kv.Value).Size;
             if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobHistory(name);
             var output = !isSkip && size > LargeEntry ? size - UsualRecord : 0;
             job.Keys.Add(kv.Key);
@@ -64,12 +66,14 @@ internal sealed class EtcdHistoryEviction(
     // A record that another node has changed concurrently is left for the next measurement.
     private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
     {
-        var (read, write) = (new TxnRequest(), new TxnRequest());
+        var read = new TxnRequest();
+var write = new TxnRequest();
         foreach (var (job, index) in entries) read.Read(new RangeRequest { Key = keys.Attempt(keys.ParseIndexKey(job.Keys[index]).Path) });
         var found = await connection.TxnAsync(Operation, read, cancel);
         foreach (var ((job, index), response) in entries.Zip(found.Responses))
         {
-            var (key, entry) = (job.Keys[index], job.Entries[index]);
+            var key = job.Keys[index];
+var entry = job.Entries[index];
             job.Entries[index] = entry with { OutputBytes = 0 };
             if (response.ResponseRange.Kvs is not [var kv]) continue;
 
@@ -89,7 +93,8 @@ internal sealed class EtcdHistoryEviction(
     {
         var row = EtcdHistoryValues.ParseAttempt(record.Value);
         row = row with { Output = limit.OutputRemovedNote, OutputCut = row.OutputCut + outputBytes };
-        var (value, outputs) = (EtcdHistoryValues.Serialize(row).Value, keys.Outputs(EtcdHistoryKeys.Path(row) + "/"));
+        var value = EtcdHistoryValues.Serialize(row).Value;
+var outputs = keys.Outputs(EtcdHistoryKeys.Path(row) + "/");
         request.RequireRevision(record.Key, record.ModRevision);
         request.Put(record.Key, value);
         request.Put(entry, EtcdHistoryValues.FormatIndexEntry(row, value.Length));

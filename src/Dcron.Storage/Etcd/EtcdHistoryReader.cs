@@ -47,7 +47,8 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
     public async Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
     {
         const int most = Accounting.MaxEntries + 1;
-        var (from, end) = (keys.AttemptsFrom(job.Value, after.ToUnixTimeSeconds() + 1), keys.AttemptsFrom(job.Value, through.ToUnixTimeSeconds() + 1));
+        var from = keys.AttemptsFrom(job.Value, after.ToUnixTimeSeconds() + 1);
+var end = keys.AttemptsFrom(job.Value, through.ToUnixTimeSeconds() + 1);
         var executions = await ReadExecutionsAsync(from, end, most, newestFirst: false, cancel);
         var skips = await ReadSkipsAsync(job, after.ToUnixTimeMilliseconds(), through.ToUnixTimeMilliseconds(), most, cancel);
         return new RecordedRange([.. executions], [.. skips], (await ReadTrimPointsAsync([job.Value], cancel))[0] is { } mark ? DateTimeOffset.FromUnixTimeMilliseconds(mark.Through) : null);
@@ -95,7 +96,10 @@ internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKe
         ByteString start, ByteString end, bool descending, [EnumeratorCancellation] CancellationToken cancel, int page = PageSize, bool keysOnly = false)
     {
         var request = new RangeRequest { Key = start, RangeEnd = end, Limit = page, KeysOnly = keysOnly };
-        if (descending) (request.SortOrder, request.SortTarget) = (SortOrder.Descend, SortTarget.Key);
+        if (descending) {
+request.SortOrder = SortOrder.Descend;
+request.SortTarget = SortTarget.Key;
+}
         while (true)
         {
             var found = await connection.RangeAsync(Operation, request, cancel);

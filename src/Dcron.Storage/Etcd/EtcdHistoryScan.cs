@@ -39,8 +39,11 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
 
     public async Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
-        var (from, step, prefix) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, keys.IndexPrefix.Length);
-        var (except, exceptDue) = (asked.Except.ToHashSet(), asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet());
+        var from = asked.From.ToUnixTimeSeconds();
+var step = (long)asked.Step.TotalSeconds;
+var prefix = keys.IndexPrefix.Length;
+        var except = asked.Except.ToHashSet();
+var exceptDue = asked.Except.Select(id => id.Due.ToUnixTimeSeconds()).ToHashSet();
 
         // An execution's attempts are adjacent in key order.
         var attempts = new List<KeyValue>();
@@ -84,10 +87,12 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
     private async IAsyncEnumerable<IReadOnlyList<KeyValue>> ReadPagesAsync(long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
         if (from > through) yield break;
-        var (newest, seconds) = (through, 1L);
+        var newest = through;
+var seconds = 1L;
         for (var next = FetchAsync(keys.IndexFrom(through)); next is not null;)
         {
-            var (found, oldest) = (await next, Oldest());
+            var found = await next;
+var oldest = Oldest();
             if (found.More)
             {
                 var reached = EtcdHistoryKeys.ParseIndexDueTime(found.Kvs[^1].Key.Span[keys.IndexPrefix.Length..]);
@@ -96,7 +101,8 @@ internal sealed class EtcdHistoryScan(EtcdConnection connection, EtcdHistoryKeys
             }
             else
             {
-                (newest, seconds) = (oldest - 1, found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds);
+                newest = oldest - 1;
+seconds = found.Kvs.Count < PageSize / 2 ? seconds * 2 : seconds;
                 next = newest < from ? null : FetchAsync(keys.IndexFrom(newest));
             }
 

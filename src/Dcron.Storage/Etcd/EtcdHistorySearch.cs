@@ -30,7 +30,8 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
         ExecutionQuery query, Func<RecordedExecution, bool> matches, ExecutionId? behind, int limit, CancellationToken cancel)
     {
         var found = new List<RecordedExecution>();
-        var (looked, last) = (0, default(ExecutionId));
+        var looked = 0;
+var last = default(ExecutionId);
         await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, cancel))
         {
             var fits = matches(execution);

@@ -45,7 +45,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <returns>The jobs that may have more to delete.</returns>
     public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
     {
-        var (toDelete, more) = (new List<TrimCandidate>(), new List<JobId>());
+        var toDelete = new List<TrimCandidate>();
+var more = new List<JobId>();
         foreach (var id in newest)
         {
             var end = EtcdHistoryKeys.PrefixEnd(keys.Attempt(EtcdHistoryKeys.ExecutionPrefix(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
@@ -78,7 +79,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
 
     private async Task<IEnumerable<Contents>> ReadContentsAsync(IEnumerable<string> jobs, CancellationToken cancel)
     {
-        var (names, request) = (jobs.ToList(), new TxnRequest());
+        var names = jobs.ToList();
+var request = new TxnRequest();
         foreach (var job in names)
         {
             request.Read(FirstKeys(keys.Attempts(job), EtcdHistoryReader.PageSize));
@@ -109,7 +111,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         var attempts = contents.FirstAttempts.Kvs.Select(kv => kv.Key).ToList();
         if (contents.FirstAttempts.More)
         {
-            var (start, end) = (EtcdHistoryKeys.After(attempts[^1]), EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job)));
+            var start = EtcdHistoryKeys.After(attempts[^1]);
+var end = EtcdHistoryKeys.PrefixEnd(keys.Attempts(contents.Job));
             await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize, keysOnly: true)) attempts.Add(kv.Key);
         }
 

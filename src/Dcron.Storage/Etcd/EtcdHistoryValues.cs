@@ -48,7 +48,8 @@ internal static class EtcdHistoryValues
     /// <summary>Builds a partial attempt from its path and index value.</summary>
     public static AttemptRow ParseIndexEntry(string path, ByteString entry)
     {
-        var (names, fields) = (path.Split('/'), entry.ToStringUtf8().Split(' '));
+        var names = path.Split('/');
+var fields = entry.ToStringUtf8().Split(' ');
         return new AttemptRow
         {
             Job = names[0],

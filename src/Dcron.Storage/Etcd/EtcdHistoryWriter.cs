@@ -69,7 +69,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
 
     private void Add(TxnRequest request, Pending pending)
     {
-        var (row, path) = (pending.Row, pending.Path);
+        var row = pending.Row;
+var path = pending.Path;
         request.RequireRevision(keys.Attempt(path), pending.Revision);
         request.ReadOnFailure(keys.Attempt(path));
         request.Put(keys.Attempt(path), pending.Value);
@@ -84,7 +85,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         var request = new TxnRequest();
         foreach (var skip in skips)
         {
-            var (path, value) = (EtcdHistoryKeys.Path(skip), EtcdHistoryValues.Serialize(skip));
+            var path = EtcdHistoryKeys.Path(skip);
+var value = EtcdHistoryValues.Serialize(skip);
             request.Put(keys.Skip(path), value);
             request.Put(keys.IndexKey(isSkip: true, path), EtcdHistoryValues.FormatIndexEntry(skip, value.Length));
         }
@@ -95,7 +97,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     private static IEnumerable<List<Pending>> SplitIntoBatches(IEnumerable<Pending> all)
     {
         List<Pending> pack = [];
-        var (bytes, operations) = (0, 0);
+        var bytes = 0;
+var operations = 0;
         foreach (var pending in all)
         {
             var puts = pending.Chunks.Count > 0 ? 3 : 2;
@@ -103,7 +106,9 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             if (operations + puts > MaxOperations || (pack.Count > 0 && bytes + size > BytesPerTransaction))
             {
                 yield return pack;
-                (pack, bytes, operations) = ([], 0, 0);
+                pack = [];
+bytes = 0;
+operations = 0;
             }
 
             pack.Add(pending);

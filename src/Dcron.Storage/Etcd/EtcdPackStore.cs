@@ -44,7 +44,8 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
         await using var heads = range.GetAsyncEnumerator(cancel);
         for (var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage; ; most = Math.Min(4 * most, PacksPerTransaction))
         {
-            var (page, request) = (new List<Pack>(), new TxnRequest());
+            var page = new List<Pack>();
+var request = new TxnRequest();
             while (page.Count < most && await WrapErrorsAsync(() => heads.MoveNextAsync().AsTask()))
                 if (ParseHeader(heads.Current).Pack is var head && head.First <= through) page.Add(head);
             if (page.Count == 0) yield break;
@@ -82,7 +83,8 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
     public Task<long?> FindEvictionCutoffAsync(CancellationToken cancel) => WrapErrorsAsync<long?>(async () =>
     {
         var sizes = new Dictionary<long, long>();
-        var (start, end) = (keys.PackHeadsFrom(0, Pack.Latest), keys.PackHeadsFrom(Shelves.Log, Pack.Latest));
+        var start = keys.PackHeadsFrom(0, Pack.Latest);
+var end = keys.PackHeadsFrom(Shelves.Log, Pack.Latest);
         await foreach (var kv in reader.ScanAsync(start, end, descending: false, cancel, EtcdHistoryReader.LargePageSize))
         {
             var (pack, size) = ParseHeader(kv);

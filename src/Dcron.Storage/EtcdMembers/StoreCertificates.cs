@@ -65,7 +65,8 @@ public static class StoreCertificates
         request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
 
         // Valid from the CA's start date, so that peers accept a certificate signed while this clock was ahead.
-        var (from, last) = (new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter));
+        var from = new DateTimeOffset(authority.NotBefore);
+var last = new DateTimeOffset(authority.NotAfter);
         var until = new DateTimeOffset(Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks), TimeSpan.Zero);
         using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));
         return Pem(certificate, key);

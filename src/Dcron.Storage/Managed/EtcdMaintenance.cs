@@ -64,7 +64,8 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         var place = voters.FindIndex(m => m.ClientUrl == settings.ClientUrl);
         if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status) return;
 
-        var (own, options) = (admin.GetMaintenanceClient(settings.ClientUrl), EtcdAdmin.CreateCallOptions(OperationTimeout, cancel));
+        var own = admin.GetMaintenanceClient(settings.ClientUrl);
+var options = EtcdAdmin.CreateCallOptions(OperationTimeout, cancel);
         var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
         var size = status.DbSize;
         var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.IsHealthy) && IsDefragmentationWindow(place, voters.Count, now);

@@ -46,7 +46,8 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
     /// <returns>The step taken or the reason to wait. Null if there is nothing to do.</returns>
     public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool isJoining, CancellationToken cancel)
     {
-        var (key, belongs) = (revocations.OwnKey(), !IsRevoked);
+        var key = revocations.OwnKey();
+var belongs = !IsRevoked;
         var relocation = belongs && settings.Folder.HasData ? MemberRules.NextRelocationStep(members, name, settings.PeerUrl) : null;
         IsRelocating |= relocation is not null;
         var step = relocation ?? MemberRules.NextMaintenanceStep(members) ?? (isJoining && belongs ? MemberRules.NextJoinStep(members, name, settings.PeerUrl) : null);

@@ -28,7 +28,8 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
     /// <exception cref="StartException">A port is unavailable. The message names the setting to change.</exception>
     public static void CheckPorts(StorageOptions config)
     {
-        var (settings, address) = (ManagedEtcdSettings.From(config), PortCheck.ResolveRemotingAddress(config.RemotingHost));
+        var settings = ManagedEtcdSettings.From(config);
+var address = PortCheck.ResolveRemotingAddress(config.RemotingHost);
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";

@@ -41,7 +41,11 @@ public sealed class ManagedEtcd : IAsyncDisposable
 
     private ManagedEtcd(StorageOptions config, IDisposable folderLock, EtcdProcess process, Revocations revocations, ILogger log, TimeProvider clock)
     {
-        (this.config, this.folderLock, this.process, this.log, this.clock) = (config, folderLock, process, log, clock);
+        this.config = config;
+this.folderLock = folderLock;
+this.process = process;
+this.log = log;
+this.clock = clock;
         settings = ManagedEtcdSettings.From(config);
         admin = new EtcdAdmin(settings);
         reconciler = new EtcdMemberReconciler(config.Name, settings, admin, revocations, log);
@@ -149,7 +153,10 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (!discardsData) return WatchProcess();
         await process.StopAsync();
         settings.Folder.DiscardData();
-        (wasRunning, joinArguments, processError, discardsData) = (false, null, null, false);
+        wasRunning = false;
+joinArguments = null;
+processError = null;
+discardsData = false;
         return FastPollInterval;
     }
 
@@ -173,7 +180,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
             : joinArguments;
         if (how is null) return FastPollInterval;
         process.Start(settings.Folder.Data, how);
-        (wasRunning, startedAt) = (true, clock.GetTimestamp());
+        wasRunning = true;
+startedAt = clock.GetTimestamp();
         log.Information("Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})", process.Pid, settings.ClientUrl, settings.PeerUrl);
         return FastPollInterval;
     }
@@ -189,7 +197,10 @@ public sealed class ManagedEtcd : IAsyncDisposable
             return PollInterval;
         }
 
-        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name)) (reconciler.IsRelocating, discardsData) = (false, true);
+        if (reconciler.IsRelocating && seen.All(m => m.Name != config.Name)) {
+reconciler.IsRelocating = false;
+discardsData = true;
+}
         var step = await reconciler.StepAsync(seen, enters, stopping.Token);
         if (step is MemberStep.Start)
             joinArguments = ["--initial-cluster-state=existing", $"--initial-cluster={string.Join(',', seen.Select(m => $"{m.Name}={m.PeerUrl}"))}"];

@@ -34,7 +34,8 @@ public static class StoreSetup
     /// <returns>A message for the operator.</returns>
     public static string Write(StorageOptions options, string grant)
     {
-        var (settings, (authority, store)) = (ManagedEtcdSettings.From(options), Read(grant));
+        var settings = ManagedEtcdSettings.From(options);
+var (authority, store) = Read(grant);
         if (settings.Folder.HasData) return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         StoreFolder.Create(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);

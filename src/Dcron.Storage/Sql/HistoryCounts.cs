@@ -27,7 +27,9 @@ internal sealed class HistoryCounts
 
     private HistoryCounts(ChartBuilder chart, ReadChart asked)
     {
-        (this.chart, from, step) = (chart, asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds);
+        this.chart = chart;
+from = asked.From.ToUnixTimeSeconds();
+step = (long)asked.Step.TotalSeconds;
         excluded = asked.Except.GroupBy(id => id.Due.ToUnixTimeSeconds(), id => $"{id.Job} {id.Suffix}".TrimEnd())
             .ToDictionary(second => second.Key, second => second.ToHashSet());
     }
@@ -35,7 +37,8 @@ internal sealed class HistoryCounts
     public static async Task ReadAsync(HistoryDatabase database, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
         var counts = new HistoryCounts(chart, asked);
-        var (from, end) = (counts.from, chart.End.ToUnixTimeSeconds());
+        var from = counts.from;
+var end = chart.End.ToUnixTimeSeconds();
         if (asked.Job is { } job) await ScanAsync($"{AttemptsPerSecondSql} AND job = @job", ("from", from), ("end", end), ("job", job.Value));
         else await Task.WhenAll((await HistorySummary.SplitAsync(database, from, end, cancel)).Select(ScanPartAsync));
 
@@ -54,7 +57,8 @@ internal sealed class HistoryCounts
         lock (gate)
         {
             ParseAttempts(due, names, values);
-            var (number, leftOut) = ((int)((due - from) / step), excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>());
+            var number = (int)((due - from) / step);
+var leftOut = excluded.GetValueOrDefault(due)?.GetAlternateLookup<ReadOnlySpan<char>>();
             for (var next = 0; next < attempts.Count;)
             {
                 var all = attempts[next++];
@@ -98,7 +102,8 @@ internal sealed class HistoryCounts
             var mark = text.IndexOfAny('+', ':');
             if (mark < 0 || text[mark] == '+')
             {
-                var (packed, toStart) = (Number(mark < 0 ? text : text[..mark]), (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..])));
+                var packed = Number(mark < 0 ? text : text[..mark]);
+var toStart = (due * 1000) + (mark < 0 ? 0 : Number(text[(mark + 1)..]));
                 return new Attempt(name, (Outcome)(packed & 7), toStart + (packed >> 3), toStart, IsBackfill: false);
             }
 

@@ -122,7 +122,8 @@ internal static class HistorySchema
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
         await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
-        var (found, added) = (await ReadVersionAsync(transaction, "history", cancel), await ReadVersionAsync(transaction, "history-additions", cancel));
+        var found = await ReadVersionAsync(transaction, "history", cancel);
+var added = await ReadVersionAsync(transaction, "history-additions", cancel);
         if (found > Format3)
         {
             throw new StoreUnavailableException(
@@ -131,7 +132,8 @@ internal static class HistorySchema
         }
 
         // A store with compatible migrations has the version 5 tables, regardless of its recorded version.
-        var (tables, additions) = (added > 0 ? Compressed : found, GetCompatibleMigrations(database));
+        var tables = added > 0 ? Compressed : found;
+var additions = GetCompatibleMigrations(database);
         foreach (var statement in GetMigrations(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
             await transaction.ExecuteWithoutTimeoutAsync(statement.Replace("(text)", database.TextType), cancel);
         if (found < First) await WriteVersionAsync(transaction, "history", Compressed, cancel);

@@ -104,7 +104,9 @@ internal static class HistorySearch
     private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionId? cursor)
     {
         if (cursor is not { } behind) return attempts;
-        var (due, job, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Job.Value, behind.Suffix);
+        var due = behind.Due.ToUnixTimeSeconds();
+var job = behind.Job.Value;
+var suffix = behind.Suffix;
 
         // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a => a.Due <= due

@@ -33,7 +33,8 @@ internal static class HistorySummary
 
     public static async Task ScanAsync(HistoryDatabase database, SummaryBuilder summary, CancellationToken cancel)
     {
-        var (after, through) = (summary.After, summary.Through);
+        var after = summary.After;
+var through = summary.Through;
 
         // The builder is fastest with due times in order, so later ranges are buffered in memory.
         var later = await Task.WhenAll((await SplitAsync(database, after.ToUnixTimeSeconds() + 1, through.ToUnixTimeSeconds() + 1, cancel))

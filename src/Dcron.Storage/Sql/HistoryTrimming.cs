@@ -31,7 +31,8 @@ internal static class HistoryTrimming
 
     private static async Task<int> TrimAsync(ReusedCommands sql, Contents contents, HistoryPolicy keep, DateTimeOffset now, int maxRows, CancellationToken cancel)
     {
-        var (deleted, job) = (0, contents.Job);
+        var deleted = 0;
+var job = contents.Job;
         var name = ("job", (object)job.Value);
 
         // Find the newest execution beyond the retention count. It and all older ones are deleted.

@@ -24,7 +24,8 @@ internal sealed class SqlAuditStore : IAuditStore
 
     private SqlAuditStore(DbDataSource source, string where, string setupSql, string textType)
     {
-        (this.source, this.location) = (source, where);
+        this.source = source;
+this.location = where;
         createTableSql = $"""
             {setupSql};
             CREATE TABLE IF NOT EXISTS dcron_audit (id {textType} NOT NULL PRIMARY KEY, thing {textType} NOT NULL, entry text NOT NULL);

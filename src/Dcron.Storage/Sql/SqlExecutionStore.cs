@@ -21,7 +21,8 @@ public sealed partial class SqlExecutionStore : IRowStore
     private SqlExecutionStore(HistoryDatabase database, long maxBytes)
     {
         var packs = new SqlPackStore(database, maxBytes > 0 ? HistoryLimit.ForSql(maxBytes) : null);
-        (this.database, Packs) = (database, packs);
+        this.database = database;
+Packs = packs;
         if (packs.Limit is { } limit) eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
     }
 
@@ -75,7 +76,8 @@ public sealed partial class SqlExecutionStore : IRowStore
             if (keys.Count == 0) return new Page<RecordedExecution>([], null);
 
             var shown = keys.Take(limit).Select(k => (k.Due, k.Suffix)).ToHashSet();
-            var (newest, oldest) = (keys[0].Due, keys[shown.Count - 1].Due);
+            var newest = keys[0].Due;
+var oldest = keys[shown.Count - 1].Due;
             var rows = await WithoutOutput(Attempts(db, job).Where(a => a.Due <= newest && a.Due >= oldest)).ToListAsync(cancel);
 
             var items = AttemptRow.Group(rows.Where(r => shown.Contains((r.Due, r.Suffix)))).Reverse().ToImmutableArray();
@@ -102,8 +104,10 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel)
     {
-        var (afterSeconds, throughSeconds) = (after.ToUnixTimeSeconds(), through.ToUnixTimeSeconds());
-        var (afterMillis, throughMillis) = (after.ToUnixTimeMilliseconds(), through.ToUnixTimeMilliseconds());
+        var afterSeconds = after.ToUnixTimeSeconds();
+var throughSeconds = through.ToUnixTimeSeconds();
+        var afterMillis = after.ToUnixTimeMilliseconds();
+var throughMillis = through.ToUnixTimeMilliseconds();
         return database.ReadAsync(async db =>
         {
             var attempts = Attempts(db, job).Where(a => a.Due > afterSeconds && a.Due <= throughSeconds);
@@ -163,7 +167,8 @@ public sealed partial class SqlExecutionStore : IRowStore
     private static IQueryable<AttemptRow> AfterCursor(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)
     {
         if (cursor is not { } behind) return attempts;
-        var (due, suffix) = (behind.Due.ToUnixTimeSeconds(), behind.Suffix);
+        var due = behind.Due.ToUnixTimeSeconds();
+var suffix = behind.Suffix;
 
         // The first condition is redundant, but lets the database seek to the start of the page in the index.
         return attempts.Where(a => a.Due <= due && (a.Due < due || string.CompareOrdinal(a.Suffix, suffix) < 0));

@@ -24,10 +24,12 @@ internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore 
     public async Task EnforceLimitAsync(CancellationToken cancel)
     {
         await packs.FindEvictionCutoffAsync(cancel);
-        var (written, packed) = (Interlocked.Read(ref unmeasured), packs.Bytes);
+        var written = Interlocked.Read(ref unmeasured);
+var packed = packs.Bytes;
         if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack) return;
 
-        var (jobs, room) = (await SqlHistorySizes.MeasureAsync(database, limit, cancel), limit.Bytes - packed);
+        var jobs = await SqlHistorySizes.MeasureAsync(database, limit, cancel);
+var room = limit.Bytes - packed;
         if (jobs.Sum(job => job.Bytes) > room) await EvictAsync(jobs, room - limit.Slack, cancel);
         AddWrittenBytes(-written);
         packedWhenMeasured = packed;

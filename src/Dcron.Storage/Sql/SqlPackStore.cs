@@ -46,7 +46,8 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
 
     public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
     {
-        var (last, id) = (Pack.SliceEnd(through), long.MaxValue);
+        var last = Pack.SliceEnd(through);
+var id = long.MaxValue;
         for (var most = shelf == Shelves.Log ? MaxPageSize : InitialPageSize; ; most = Math.Min(4 * most, MaxPageSize))
         {
             var page = await database.QueryAsync(
@@ -54,7 +55,8 @@ internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit
                 ("shelf", shelf), ("from", from), ("through", through), ("last", last), ("id", id), ("most", most));
             foreach (var pack in page) yield return pack;
             if (page.Count < most) yield break;
-            (last, id) = (page[^1].Last, page[^1].Id);
+            last = page[^1].Last;
+id = page[^1].Id;
         }
     }
 

@@ -81,7 +81,8 @@ public sealed class SqliteFolder(string dataDir)
     /// <exception cref="StartException">There is no such file, or the node is running.</exception>
     public static string SetHistoryAside(StorageOptions config, DateTimeOffset now)
     {
-        var (folder, file) = (new SqliteFolder(config.DataDir), Path.Combine(config.DataDir, SqliteHistory.FileName));
+        var folder = new SqliteFolder(config.DataDir);
+var file = Path.Combine(config.DataDir, SqliteHistory.FileName);
         if (config.History is not { IsSqlite: true } || !File.Exists(file))
             throw new StartException(NodeExitCode.Store, $"There is no SQLite history in {config.DataDir}. Pass the node's --data-dir, --config and --set.");
         using var journal = folder.TryOpenExclusive();

@@ -18,7 +18,8 @@ internal static class SqliteSpace
     public static async Task<bool> ReclaimAsync(DbConnection connection, bool isFirst, CancellationToken cancel)
     {
         var pageSize = await RunAsync("PRAGMA page_size");
-        var (size, free) = (await RunAsync("PRAGMA page_count") * pageSize, await RunAsync("PRAGMA freelist_count") * pageSize);
+        var size = await RunAsync("PRAGMA page_count") * pageSize;
+var free = await RunAsync("PRAGMA freelist_count") * pageSize;
         if (isFirst && free < Math.Max(MinFreeBytes, size / 10)) return false;
 
         var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;

@@ -15,7 +15,8 @@ internal sealed class PendingRequest
     {
         // A second click may arrive before the button is disabled.
         if (IsBusy) return;
-        (IsBusy, Problem) = (true, null);
+        IsBusy = true;
+Problem = null;
         try
         {
             await send();

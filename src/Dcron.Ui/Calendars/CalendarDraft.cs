@@ -58,7 +58,8 @@ public sealed class CalendarDraft
     /// <summary>Returns null if validation fails.</summary>
     public CalendarDefinition? ToDefinition(CalendarId name, out IReadOnlyList<Problem> problems)
     {
-        var (labels, wrong) = (new JsonObject(), new List<Problem>());
+        var labels = new JsonObject();
+var wrong = new List<Problem>();
         foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
         {
             if (!JobLabel.TryParse(line, out var label)) wrong.Add(new Problem("appliesTo", $"'{line}' is not a valid label", "team=billing"));

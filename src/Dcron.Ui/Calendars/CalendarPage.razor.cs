@@ -92,7 +92,8 @@ public sealed partial class CalendarPage
         if (id.Value is null || IsDirty || request.IsBusy) return;
         await new PendingRequest().RunAsync(async () =>
         {
-            var (asked, before) = (id, stored);
+            var asked = id;
+var before = stored;
             var found = await FindAsync();
             if ((asked, before) == (id, stored) && !IsDirty && (shown is null || found != stored)) ResetDraft(found);
         });
@@ -101,7 +102,8 @@ public sealed partial class CalendarPage
     protected override async Task OnParametersSetAsync()
     {
         if (id.Value == Name) return;
-        (stored, shown) = (null, null);
+        stored = null;
+shown = null;
         if (CalendarId.TryOf(Name, out id)) await request.RunAsync(async () => ResetDraft(await FindAsync()));
         else request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
     }
@@ -144,11 +146,15 @@ public sealed partial class CalendarPage
     private async Task SaveAsync()
     {
         stored = await FindAsync();
-        var (wanted, present) = (shown!, CalendarDocument.ToJson(Baseline));
+        var wanted = shown!;
+var present = CalendarDocument.ToJson(Baseline);
         if (problems.Count > 0)
             request.Problem = $"Calendar not saved: {problems[0]}";
         else if (present != draft.BegunAs)
-            (draft.BegunAs, request.Problem) = (present, "Someone else changed this calendar. Save again to overwrite their version.");
+            {
+draft.BegunAs = present;
+request.Problem = "Someone else changed this calendar. Save again to overwrite their version.";
+}
         else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} saved"))
             ResetDraft(wanted);
     }

@@ -64,8 +64,11 @@ internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDi
         snackbar.Add(but is null ? $"{done}." : $"{done}, but {but}.", but is null ? Severity.Success : Severity.Warning, note =>
         {
             if (undo is null) return;
-            (note.Action, note.ActionColor, note.ActionVariant) = ("Undo", Color.Inherit, Variant.Outlined);
-            (note.RequireInteraction, note.VisibleStateDuration) = (false, UndoOfferMilliseconds);
+            note.Action = "Undo";
+note.ActionColor = Color.Inherit;
+note.ActionVariant = Variant.Outlined;
+            note.RequireInteraction = false;
+note.VisibleStateDuration = UndoOfferMilliseconds;
             note.OnClick = _ => undo();
         });
     }

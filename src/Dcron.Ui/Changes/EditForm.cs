@@ -55,7 +55,8 @@ internal sealed class EditForm
 
     private (JsonObject Set, JsonArray Removed) ParsePairs(string member, string line)
     {
-        var (set, removed) = (new JsonObject(), new JsonArray());
+        var set = new JsonObject();
+var removed = new JsonArray();
         foreach (var part in line.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
         {
             if (part is ['-', _, ..] && !part.Contains('=')) removed.Add((JsonNode)part[1..]);

@@ -23,7 +23,8 @@ internal static class HeatPaths
         var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
         for (var i = 0; i < minutes.Count; i++)
         {
-            var (past, count) = (minutes[i].Past, minutes[i].Past.Total + minutes[i].Planned);
+            var past = minutes[i].Past;
+var count = minutes[i].Past.Total + minutes[i].Planned;
             if (count == 0) continue;
             var failed = FailureOutcomes.Sum(outcome => past.Outcomes.GetValueOrDefault(outcome));
             var red = failed == 0 ? 0 : Math.Max(MinFailureHeight, Height * failed / count);

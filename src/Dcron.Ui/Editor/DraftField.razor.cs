@@ -103,7 +103,8 @@ public sealed partial class DraftField
     private void Write(string? typed)
     {
         Draft.ClearPendingWrite(Path);
-        (text, pending) = (typed ?? "", null);
+        text = typed ?? "";
+pending = null;
         switch (Kind)
         {
             case FieldKind.Number:

@@ -30,7 +30,9 @@ public sealed class JobDraft
     /// <param name="isTaken">Checks whether a job name is in use. Null skips the check.</param>
     public JobDraft(JsonObject document, JobId? fixedName, Func<JobId, bool>? isTaken = null)
     {
-        (this.document, this.fixedName, this.isTaken) = (document, fixedName, isTaken);
+        this.document = document;
+this.fixedName = fixedName;
+this.isTaken = isTaken;
         Yaml = "";
         RegenerateYaml();
     }

@@ -38,7 +38,8 @@ internal static class PairLines
     // "Authorization: Basic YQ==" splits at its colon, and "k8s:app=web" at its equals sign.
     private static int FindSeparator(string line)
     {
-        var (equals, colon) = (line.IndexOf('='), line.IndexOf(": ", StringComparison.Ordinal));
+        var equals = line.IndexOf('=');
+var colon = line.IndexOf(": ", StringComparison.Ordinal);
         if (colon >= 0 && (equals < 0 || colon < equals)) return colon;
         return equals >= 0 ? equals : line.TrimEnd(':').IndexOf(':');
     }

@@ -74,13 +74,15 @@ public sealed partial class CrontabImport
         }
         catch (ArgumentException)
         {
-            (parsed, zoneError) = (null, "Unknown time zone. Use an IANA name such as Europe/Berlin");
+            parsed = null;
+zoneError = "Unknown time zone. Use an IANA name such as Europe/Berlin";
         }
     }
 
     private void SetTimeZone(string? typed)
     {
-        (zone, isZoneTyped) = (typed ?? "", true);
+        zone = typed ?? "";
+isZoneTyped = true;
         ParseCrontab(text);
     }
 

@@ -32,7 +32,9 @@ public sealed partial class DkronImport
 
     private async Task LoadPreviewAsync()
     {
-        (error, found, isLoading) = (null, null, true);
+        error = null;
+found = null;
+isLoading = true;
         try
         {
             found = await Dkron.PreviewAsync(address, CancellationToken.None);

@@ -38,12 +38,14 @@ public sealed partial class JobSource
         loadedRevision = latest;
         try
         {
-            (earlier, problem) = (await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [], null);
+            earlier = await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [];
+problem = null;
         }
         catch (SchedulerUnavailableException e)
         {
             // The next render, a few seconds later, retries the request.
-            (problem, loadedRevision) = (e.Message, null);
+            problem = e.Message;
+loadedRevision = null;
         }
     }
 

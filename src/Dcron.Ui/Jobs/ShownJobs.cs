@@ -89,7 +89,8 @@ internal sealed class ShownJobs(IJobProjection jobs, JobSummaries summaries, Tim
     private void RebuildRows()
     {
         grouped = orderedModel.Jobs.Any(job => job.Definition.IsLocal) ? [.. JobListRow.Grouped(orderedModel.Select(selection, 0, int.MaxValue).Items, expanded)] : null;
-        (InitialRows, Total) = (GetRows(0, InitialRowCount), orderedModel.Select(selection, 0, InitialRowCount).Total);
+        InitialRows = GetRows(0, InitialRowCount);
+Total = orderedModel.Select(selection, 0, InitialRowCount).Total;
     }
 
     private List<JobListRow> GetRows(int offset, int count) =>

@@ -40,7 +40,11 @@ public sealed partial class MainLayout : IDisposable
 
     private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
 
-    protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
+    protected override void OnInitialized() 
+{
+theme = Viewer.Theme;
+dark = Viewer.Dark;
+}
 
     // Reset the error boundary, so that a failed page does not block the next one.
     protected override void OnParametersSet() => boundary?.Recover();

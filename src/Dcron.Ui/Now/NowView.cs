@@ -20,7 +20,9 @@ public sealed record NowView(
     /// <param name="ofDeletedJobs">Unfinished executions of deleted jobs.</param>
     public static NowView Create(IReadOnlyList<JobView> jobs, IEnumerable<ExecutionView> ofDeletedJobs, DateTimeOffset now)
     {
-        var (running, waiting, next) = (new List<ActiveAttemptRow>(), new List<ActiveAttemptRow>(), new List<(DateTimeOffset Due, JobId Job)>());
+        var running = new List<ActiveAttemptRow>();
+var waiting = new List<ActiveAttemptRow>();
+var next = new List<(DateTimeOffset Due, JobId Job)>();
         foreach (var job in jobs)
         {
             foreach (var due in job.Next)

@@ -139,7 +139,10 @@ public sealed partial class EditorPage
         var earlier = (await Client.ListEarlierAsync(now.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(one => one.Revision == revision);
         using var document = earlier is null ? null : JsonDocument.Parse(earlier.Document.AsMemory());
         if (document is not null && JobDocument.TryRead(document.RootElement, now.Definition.Name, out var definition, out _))
-            (baseVersion, latestVersion) = (now with { Definition = definition, Revision = revision }, now);
+            {
+baseVersion = now with { Definition = definition, Revision = revision };
+latestVersion = now;
+}
         else
             Snackbar.Add("Someone else changed this job. Compare the versions before you save.", MudBlazor.Severity.Warning);
     }
@@ -159,7 +162,8 @@ public sealed partial class EditorPage
 
     private void StartEditing(JobView view)
     {
-        (baseVersion, refusal) = (view, null);
+        baseVersion = view;
+refusal = null;
         SetDraft(JobDraft.ForEdit(view.Definition));
     }
 
@@ -172,7 +176,11 @@ public sealed partial class EditorPage
         else draft = new JobDraft((JsonObject)JsonNode.Parse(earlier.Document.AsSpan())!, view.Definition.Name);
     }
 
-    private void SetDraft(JobDraft from) => (draft, initialYaml) = (from, from.Yaml);
+    private void SetDraft(JobDraft from) 
+{
+draft = from;
+initialYaml = from.Yaml;
+}
 
     // Applies the user's changes to the latest version. The user still has to review and save the result.
     private void RebaseDraft()
@@ -183,7 +191,13 @@ public sealed partial class EditorPage
         draft = new JobDraft(DocumentChanges.Apply(draft!.Document, mine), latestVersion!.Definition.Name);
     }
 
-    private void RecreateFromDraft() => (draft, baseVersion, latestVersion, deleted) = (new JobDraft(draft!.Document, null), null, null, false);
+    private void RecreateFromDraft() 
+{
+draft = new JobDraft(draft!.Document, null);
+baseVersion = null;
+latestVersion = null;
+deleted = false;
+}
 
     private async Task SaveAsync()
     {

@@ -78,7 +78,16 @@ public sealed partial class ExecutionPage
     protected override async Task OnParametersSetAsync()
     {
         // Blazor reuses the component when the user navigates to another execution.
-        if (Name != loadedName) (run, job, lastAttemptStates, problem, hasLoaded, expectedAttemptCount, hasFailed, isSkipped) = (null, null, null, null, false, 0, false, false);
+        if (Name != loadedName) {
+run = null;
+job = null;
+lastAttemptStates = null;
+problem = null;
+hasLoaded = false;
+expectedAttemptCount = 0;
+hasFailed = false;
+isSkipped = false;
+}
         loadedName = Name;
         await ReadAsync();
         hasLoaded = true;
@@ -90,7 +99,10 @@ public sealed partial class ExecutionPage
         if (IsFullyRecorded) return;
         var open = ExecutionId.TryParse(Name, out var id) ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id) : null;
         var now = open is null ? "" : string.Join(",", open.Attempts.Select(a => $"{a.Id.Number}{a.State}"));
-        if (open is not null) (expectedAttemptCount, lastSeenUnfinishedAt) = (Math.Max(expectedAttemptCount, open.Attempts.Length), Clock.GetUtcNow());
+        if (open is not null) {
+expectedAttemptCount = Math.Max(expectedAttemptCount, open.Attempts.Length);
+lastSeenUnfinishedAt = Clock.GetUtcNow();
+}
         if (now == lastAttemptStates && run is not null && open is not null) return;
         lastAttemptStates = now;
         await ReadAsync();

@@ -88,7 +88,9 @@ public sealed partial class JobPage
     {
         if (!JobId.TryOf(Name, out var id))
         {
-            (Id, job, hasLoaded) = (default, null, true);
+            Id = default;
+job = null;
+hasLoaded = true;
             return;
         }
 

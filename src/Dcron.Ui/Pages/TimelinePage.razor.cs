@@ -88,7 +88,11 @@ public sealed partial class TimelinePage
         filter = TimelineFilter.Parse(JobText, LabelText, OutcomeText, out parameterError);
         jobs = filter.GetJobsToQuery(Jobs.Current);
         if (jobs.Count > TimelineFilter.MaxJobs)
-            (parameterError, filter, jobs) = ($"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
+            {
+parameterError = $"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count";
+filter = filter with { Label = null };
+jobs = [null];
+}
         if (window is null) parameterError = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
         return ReadAsync();
     }
@@ -102,7 +106,9 @@ public sealed partial class TimelinePage
 
     private async Task ReadAsync()
     {
-        var (asked, only, of) = (Window, filter, jobs);
+        var asked = Window;
+var only = filter;
+var of = jobs;
         // Reading many jobs is slow, so it is repeated less often.
         readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
@@ -110,8 +116,12 @@ public sealed partial class TimelinePage
             var read = await Timelines.SumAsync(asked, of);
             var (ran, comes) = ShowsRunList ? await ListAsync(asked, of, only.Outcome) : ([], []);
             if (asked != Window || only != filter) return;
-            (sum, view) = (StepWords.Merge([.. read.Steps]), read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] });
-            (ended, due, problem, loadedQuery) = (ran, comes, null, (asked, only));
+            sum = StepWords.Merge([.. read.Steps]);
+view = read with { Steps = [.. read.Steps.Select(only.FilterByOutcome)] };
+            ended = ran;
+due = comes;
+problem = null;
+loadedQuery = (asked, only);
             running = only.Outcome is null ? [.. of.SelectMany(job => asked.GetRunningExecutions(Jobs.Current, job))] : [];
             bars = asked.Date is null ? view.Steps : view.Steps.MergeEvery((int)(BarWidth / read.Step));
         }
@@ -126,7 +136,8 @@ public sealed partial class TimelinePage
 
     private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(TimeWindow asked, IEnumerable<JobId?> of, Outcome? outcome)
     {
-        var (ran, comes) = (new List<ExecutionView>(), new List<JobDue>());
+        var ran = new List<ExecutionView>();
+var comes = new List<JobDue>();
         foreach (var job in of)
         {
             var query = new ExecutionQuery { Job = job, From = asked.From, To = asked.To.AddSeconds(-1), Outcomes = outcome is { } one ? [one] : [] };

@@ -53,7 +53,10 @@ public abstract class JobHistoryComponent<T> : LiveComponent
     protected sealed override async Task OnParametersSetAsync()
     {
         if (QueryKey.Equals(loadedKey)) return;
-        (loadedKey, Found, Problem, HasRead) = (QueryKey, null, null, false);
+        loadedKey = QueryKey;
+Found = null;
+Problem = null;
+HasRead = false;
         // Skip prerendering, which would load the data twice.
         if (RendererInfo.IsInteractive) await ReadNowAsync();
     }
@@ -72,14 +75,19 @@ public abstract class JobHistoryComponent<T> : LiveComponent
 
     protected async Task ReadNowAsync()
     {
-        var (read, began, before) = (++latestRequestId, Clock.GetUtcNow(), fingerprint);
+        var read = ++latestRequestId;
+var began = Clock.GetUtcNow();
+var before = fingerprint;
         earliestReloadAt = DateTimeOffset.MaxValue;
         try
         {
             var jobs = await Projection.FreshAsync(CancellationToken.None);
             var (found, names) = await ReadAsync(jobs);
             if (read != latestRequestId) return;
-            (Found, Problem, HasRead, watched) = (found, null, true, [.. names]);
+            Found = found;
+Problem = null;
+HasRead = true;
+watched = [.. names];
             fingerprint = FingerprintOf(jobs);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException or TooManyDueTimesException)
@@ -90,7 +98,8 @@ public abstract class JobHistoryComponent<T> : LiveComponent
 
         // The slower a read is, the less often it is repeated.
         var now = Clock.GetUtcNow();
-        (earliestReloadAt, latestReloadAt) = (now + (3 * (now - began)), now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval));
+        earliestReloadAt = now + (3 * (now - began));
+latestReloadAt = now + (Problem is not null || fingerprint != before ? RecordLag : IdleRefreshInterval);
         await OnReadAsync();
     }
 

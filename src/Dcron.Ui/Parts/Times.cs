@@ -19,7 +19,8 @@ internal static partial class Times
     /// <summary>Only the time for today, otherwise the date and time.</summary>
     public static string Short(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
     {
-        var (there, here) = (ToViewerZone(at, viewer), ToViewerZone(now, viewer));
+        var there = ToViewerZone(at, viewer);
+var here = ToViewerZone(now, viewer);
         return there.Date == here.Date ? there.ToString("HH:mm:ss", CultureInfo.InvariantCulture)
             : there.Year == here.Year ? there.ToString("ddd d MMM HH:mm", CultureInfo.InvariantCulture)
             : there.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);

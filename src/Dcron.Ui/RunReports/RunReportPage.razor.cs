@@ -78,7 +78,9 @@ public sealed partial class RunReportPage
     {
         if (loadedParameters == (AskedWhen, AskedLabel, AskedOwner)) return;
         loadedParameters = (typedWhen, _, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
-        (question, report, problem) = (null, null, null);
+        question = null;
+report = null;
+problem = null;
         cardOrder.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
         if (!RunReportWindow.TryParse(AskedWhen ?? "", Clock.GetUtcNow(), Viewer.TimeZone, out var window, out var wrong)) problem = wrong + ".";
@@ -91,7 +93,8 @@ public sealed partial class RunReportPage
 
     protected override async Task RefreshAsync()
     {
-        var (read, began) = (++latestRequestId, Clock.GetUtcNow());
+        var read = ++latestRequestId;
+var began = Clock.GetUtcNow();
         readAgainAt = DateTimeOffset.MaxValue;
         if (question is not { } wanted) return;
         try
@@ -100,7 +103,8 @@ public sealed partial class RunReportPage
             var reader = new RunReportReader(Client, Audit.ListForJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimitedToLabels: true }, Alerts = Alerts };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != latestRequestId) return;
-            (report, problem) = (found, null);
+            report = found;
+problem = null;
             foreach (var group in found.Groups) cardOrder.TryAdd(group.Root.RerunTarget, cardOrder.Count);
         }
         catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)

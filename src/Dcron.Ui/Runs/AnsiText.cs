@@ -55,7 +55,8 @@ internal sealed class AnsiText
         {
             spans.Clear();
             text.Clear();
-            (hasCarriageReturn, length) = (false, 0);
+            hasCarriageReturn = false;
+length = 0;
         }
 
         length++;
@@ -70,7 +71,8 @@ internal sealed class AnsiText
         if (lines.Count > MaxLines || characters > MaxCharacters) DropOldestLines((lines.Count + 9) / 10);
         spans.Clear();
         text.Clear();
-        (hasCarriageReturn, length) = (false, 0);
+        hasCarriageReturn = false;
+length = 0;
     }
 
     private void DropOldestLines(int first)

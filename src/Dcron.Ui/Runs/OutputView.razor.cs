@@ -64,7 +64,11 @@ public sealed partial class OutputView
         if (follow) await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
     }
 
-    private void ShowEarlierLines() => (maxVisibleLines, follow) = (maxVisibleLines * 5, false);
+    private void ShowEarlierLines() 
+{
+maxVisibleLines = maxVisibleLines * 5;
+follow = false;
+}
 
     private void UpdateVisibleLines() => shown = IsExcerpt ? [.. text.FilterLines(null).TakeLast(5)] : text.FilterLines(filterText);
 

@@ -96,7 +96,8 @@ public sealed partial class RunDialog
 
     private async Task SendAsync(RunOverrides overrides)
     {
-        (sending, problem) = (true, null);
+        sending = true;
+problem = null;
         try
         {
             var run = new JobCommand.Run(Job.Definition.Name, suffix)

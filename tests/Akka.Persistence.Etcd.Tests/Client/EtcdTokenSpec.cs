@@ -46,7 +46,8 @@ public sealed class EtcdTokenSpec
     public async Task Calls_the_credentials_provider_for_each_new_token()
     {
         await using var member = await FakeMember.StartAsync(HandleCall);
-        var (asked, usesProxy) = (0, true);
+        var asked = 0;
+var usesProxy = true;
         var client = new EtcdClientOptions
         {
             Credentials = _ => Task.FromResult(new EtcdCredentials("u", $"p{++asked}")),

@@ -20,7 +20,8 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
     [Fact]
     public async Task Each_plugin_keeps_its_settings_when_others_are_added()
     {
-        var (first, second) = (etcd.NewPrefix(), etcd.NewPrefix());
+        var first = etcd.NewPrefix();
+var second = etcd.NewPrefix();
         using (var alone = await StartAsync(akka => akka.WithEtcdPersistence([etcd.Endpoint], keyPrefix: first)))
         {
             Assert.Equal(3, await PersistAndCountAsync(alone, "", 3));
@@ -100,7 +101,10 @@ public sealed class SeveralPluginsSpec(SharedEtcd etcd)
 
         public Counter(string plugin)
         {
-            if (plugin.Length > 0) (JournalPluginId, SnapshotPluginId) = ($"akka.persistence.journal.{plugin}", $"akka.persistence.snapshot-store.{plugin}");
+            if (plugin.Length > 0) {
+JournalPluginId = $"akka.persistence.journal.{plugin}";
+SnapshotPluginId = $"akka.persistence.snapshot-store.{plugin}";
+}
             Recover<string>(_ => { });
             Recover<SnapshotOffer>(_ => { });
             Command<string>(message => message == "more", message => Persist(message, _ => Sender.Tell(LastSequenceNr)));

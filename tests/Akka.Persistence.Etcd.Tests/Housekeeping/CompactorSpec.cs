@@ -20,7 +20,8 @@ public sealed class CompactorSpec
     {
         await using var server = await EtcdServer.StartAsync();
         using var connection = new EtcdConnection(Settings.For([server.Endpoint]), TimeProvider.System);
-        var (one, other) = (CreateCompactor(connection), CreateCompactor(connection));
+        var one = CreateCompactor(connection);
+var other = CreateCompactor(connection);
 
         var first = await PutAsync(connection);
         await one.CompactAsync(Cancel);

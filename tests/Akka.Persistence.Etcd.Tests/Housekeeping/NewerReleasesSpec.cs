@@ -74,7 +74,8 @@ public sealed class NewerReleasesSpec
     [Fact]
     public async Task Reports_denied_compaction_until_another_client_compacts()
     {
-        var (revision, compacted) = (5L, 0L);
+        var revision = 5L;
+var compacted = 0L;
         await using var member = await FakeMember.StartAsync(call =>
         {
             if (call.Method == "Compact") return Denied;

@@ -20,7 +20,11 @@ public sealed class LongStreamSpec : JournalTest
     {
     }
 
-    private LongStreamSpec(SharedEtcd etcd, string prefix, ITestOutputHelper output) : base(etcd.CreatePluginConfig(prefix), output) => (this.etcd, this.prefix) = (etcd, prefix);
+    private LongStreamSpec(SharedEtcd etcd, string prefix, ITestOutputHelper output) : base(etcd.CreatePluginConfig(prefix), output) 
+{
+this.etcd = etcd;
+this.prefix = prefix;
+}
 
     [Fact]
     public async Task Replays_a_long_stream_completely_and_from_any_position()

@@ -36,7 +36,8 @@ public sealed class HoldingTimeSpec
     {
         var clocks = new TwoClocks();
         var time = new LeaseValidity(clocks, TimeSpan.FromSeconds(10), LeaseValidity.Now(clocks));
-        (clocks.Monotonic, clocks.Wall) = (monotonic, wall);
+        clocks.Monotonic = monotonic;
+clocks.Wall = wall;
         Assert.True(time.IsExpired);
     }
 

@@ -64,7 +64,8 @@ public abstract class LeaseContract : IAsyncLifetime
     public async Task A_released_lease_can_be_acquired_by_another_owner()
     {
         var name = NewName();
-        var (a, b) = (Open(name, "a"), Open(name, "b", 1));
+        var a = Open(name, "a");
+var b = Open(name, "b", 1);
         Assert.True(await a.Acquire());
         Assert.True(await a.Release());
         Assert.False(a.CheckLease());
@@ -99,7 +100,8 @@ public abstract class LeaseContract : IAsyncLifetime
     [Fact]
     public async Task Leases_with_different_names_are_independent()
     {
-        var (one, two) = (Open(NewName(), "a"), Open(NewName(), "b", 1));
+        var one = Open(NewName(), "a");
+var two = Open(NewName(), "b", 1);
         Assert.True(await one.Acquire());
         Assert.True(await two.Acquire());
         Assert.True(await one.Release());
@@ -110,7 +112,8 @@ public abstract class LeaseContract : IAsyncLifetime
     public async Task A_release_by_a_non_owner_has_no_effect()
     {
         var name = NewName();
-        var (a, b) = (Open(name, "a"), Open(name, "b", 1));
+        var a = Open(name, "a");
+var b = Open(name, "b", 1);
         Assert.True(await a.Acquire());
         await b.Release();
         Assert.True(a.CheckLease());

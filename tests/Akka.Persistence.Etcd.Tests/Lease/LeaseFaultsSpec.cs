@@ -78,7 +78,8 @@ public sealed class LeaseFaultsSpec : IAsyncLifetime
     public async Task Competing_owners_never_hold_the_lease_at_once()
     {
         var owners = new[] { Open("a", cluster.Endpoints, LongHeartbeatTimeout), Open("b", cluster.Endpoints, LongHeartbeatTimeout) };
-        var (holders, turns) = (0, 0);
+        var holders = 0;
+var turns = 0;
         await Task.WhenAll(owners.Select(owner => Task.Run(async () =>
         {
             while (Volatile.Read(ref turns) < 40)

@@ -41,7 +41,8 @@ public sealed class AllEventsSpec(SharedEtcd etcd) : ReadJournalContract
     [Fact]
     public async Task Live_query_emits_later_events_and_loses_none_after_a_delete()
     {
-        var (one, other) = (await CreateWriterAsync("one", "1", "2"), await CreateWriterAsync("other", "3"));
+        var one = await CreateWriterAsync("one", "1", "2");
+var other = await CreateWriterAsync("other", "3");
         var probe = Probe(ReadJournal.AllEvents(Offset.NoOffset()));
         Assert.Equal(["1", "2", "3"], (await probe.NextAsync(3)).Select(e => e.Event));
         probe.RequestNext();

@@ -15,7 +15,8 @@ public sealed class KeyWatchSpec(SharedEtcd etcd)
         using var breaking = new BreakingServer();
         using var connection = new EtcdConnection(Settings.For([breaking.Endpoint, etcd.Endpoint]), TimeProvider.System);
         if (connection.Current.ToString() != breaking.Endpoint) connection.Suspect(connection.Current);
-        var (key, end) = (ByteString.CopyFromUtf8("a"), ByteString.CopyFromUtf8("b"));
+        var key = ByteString.CopyFromUtf8("a");
+var end = ByteString.CopyFromUtf8("b");
         using var watch = new KeyWatch(connection, "A watch", key, end, from: 0, NoLogger.Instance, TimeProvider.System);
 
         var news = await watch.NextAsync(TestContext.Current.CancellationToken);

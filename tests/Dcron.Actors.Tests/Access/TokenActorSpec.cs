@@ -59,7 +59,8 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
     [Fact]
     public async Task Later_terms_recover_revocations_and_hourly_usage_and_supersede_old_updates()
     {
-        var (actor, first) = (Start(term: 1), clock.GetUtcNow());
+        var actor = Start(term: 1);
+var first = clock.GetUtcNow();
         await SendAndConfirmAsync(actor, Adopt);
         await PollAsApiNodeAsync(actor, 0, "t1");
         await WaitForMailboxAsync(actor);
@@ -79,7 +80,8 @@ public sealed class TokenActorSpec(ITestOutputHelper output) : TestKit(Store.Set
 
     private IActorRef Start(long term)
     {
-        var (api, scheduler) = (Api.Ref, Scheduler.Ref);
+        var api = Api.Ref;
+var scheduler = Scheduler.Ref;
         Func<IReadOnlyList<ApiNode>> nodes = () => [new ApiNode("web-1", api.Path.Address, api)];
         return Sys.ActorOf(Props.Create(() => new TokenActor(term, scheduler, nodes, clock)));
     }

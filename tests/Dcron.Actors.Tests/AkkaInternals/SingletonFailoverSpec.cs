@@ -20,7 +20,8 @@ public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Se
     public async Task Fails_over_while_an_unreachable_executor_blocks_removal_of_the_downed_node()
     {
         using var timeout = new CancellationTokenSource(Patience);
-        var (first, cluster) = (Cluster.Get(oldest).SelfAddress, Cluster.Get(Sys));
+        var first = Cluster.Get(oldest).SelfAddress;
+var cluster = Cluster.Get(Sys);
         var settings = ClusterSingletonManagerSettings.Create(Sys).WithRole("scheduler");
         Sys.ActorOf(ClusterSingletonManager.Props(SimpleEchoActor.Props(), PoisonPill.Instance, settings), "scheduler");
         var proxy = Sys.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(Sys).WithRole("scheduler")), "proxy");

@@ -76,7 +76,8 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     [Fact]
     public async Task Alerts_buffer_messages_until_the_channels_of_their_term_arrive()
     {
-        var (copy, seen) = (CreateChannelCopy(), TestActor);
+        var copy = CreateChannelCopy();
+var seen = TestActor;
         copy.Apply(new ChannelsUpdate(0, Term: 1, 1, [], []));
         var gate = Sys.ActorOf(Props.Create(() => new ChannelGate(2, ForwardActor.Props(seen), copy)));
 
@@ -113,7 +114,8 @@ public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.S
     [Fact]
     public void Accepts_an_earlier_terms_update_only_after_the_later_term_goes_silent()
     {
-        var (copy, earlier) = (CreateChannelCopy(), new ChannelsUpdate(0, Term: 1, 3, [], []));
+        var copy = CreateChannelCopy();
+var earlier = new ChannelsUpdate(0, Term: 1, 3, [], []);
         copy.Apply(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));
 
         Assert.Equal(5, copy.Apply(earlier).Version);

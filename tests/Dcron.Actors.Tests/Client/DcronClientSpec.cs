@@ -32,8 +32,14 @@ public sealed class DcronClientSpec : TestKit
     private readonly TestProbe history2;
     private readonly TestProbe remoteDirectory;
 
-    public DcronClientSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "client", output) =>
-        (scheduler, directory, history1, history2, remoteDirectory) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
+    public DcronClientSpec(ITestOutputHelper output) : base(LongTimeouts.Settings + "akka.loggers = []", "client", output) 
+{
+scheduler = CreateTestProbe();
+directory = CreateTestProbe();
+history1 = CreateTestProbe();
+history2 = CreateTestProbe();
+remoteDirectory = CreateTestProbe();
+}
 
     [Fact]
     public async Task Sends_an_older_scheduler_nothing_that_needs_format_3()
@@ -129,7 +135,8 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Reads_all_summary_pages_from_a_history_that_supports_summaries()
     {
-        var (reading, health) = (CreateClient().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None), new HistoryHealth(null, null, 0, 0));
+        var reading = CreateClient().SummarizeAsync(Noon, Noon.AddHours(1), CancellationToken.None);
+var health = new HistoryHealth(null, null, 0, 0);
         await history1.ExpectMsgAsync<AskHistoryHealth>();
         history1.Reply(health);
         await history2.ExpectMsgAsync<AskHistoryHealth>();
@@ -190,7 +197,8 @@ public sealed class DcronClientSpec : TestKit
     [Fact]
     public async Task Excludes_unfinished_executions_from_chart_counts()
     {
-        var (open, waits) = (OpenExecution(Noon), OpenExecution(Noon.AddMinutes(1)));
+        var open = OpenExecution(Noon);
+var waits = OpenExecution(Noon.AddMinutes(1));
         var client = CreateClientWithOpenExecutions(open, OpenExecution(Noon.AddHours(1)), waits with { Attempts = [waits.Attempts[0] with { State = AttemptState.Unplaced }] });
         foreach (var (job, except) in new[] { ((JobId?)null, new[] { open.Id }), (Name, [open.Id]), (JobId.Of("b"), []) })
         {

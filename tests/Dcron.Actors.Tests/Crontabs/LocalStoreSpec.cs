@@ -130,7 +130,8 @@ public sealed class LocalStoreSpec : IDisposable
 
     private static LocalResults Result(int number, int outputBytes = 1)
     {
-        var (id, result) = (new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon), "n", number), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon));
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of("a"), Noon), "n", number);
+var result = new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon);
         return new([], [], [new AttemptRecord(id, Trigger.Schedule, 1, result, new string('x', outputBytes), 0, HistoryPolicy.Default)]);
     }
 

@@ -96,7 +96,8 @@ public sealed class RenamedLinesSpec : IDisposable
         var renamed = old with { Job = old.Job with { Name = JobId.Of("new") } };
         using var crontabs = new NodeCrontabs();
         crontabs.Publish(new WatchedCrontabs(oldLineRemains ? [old, renamed] : [renamed], []));
-        var (running, digest) = (IdOf(old), old.Job.Crontab!.Digest);
+        var running = IdOf(old);
+var digest = old.Job.Crontab!.Digest;
         crontabs.Running[running] = digest;
         var attempt = new ArmedAttempt(IdOf(renamed), CrontabWorld.Origin, Trigger.Schedule, 1, old.Job.Work, null, TimeSpan.Zero, HistoryPolicy.Default);
 

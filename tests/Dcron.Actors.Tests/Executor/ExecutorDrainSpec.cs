@@ -40,7 +40,8 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData(false)]
     public async Task Per_node_lines_start_until_the_awaited_run_ends_or_the_timeout_nears(bool ends)
     {
-        (IsLocal, Settings) = (true, Settings with { DrainTimeout = TimeSpan.FromSeconds(35) });
+        IsLocal = true;
+Settings = Settings with { DrainTimeout = TimeSpan.FromSeconds(35) };
         var executor = await StartConnectedAsync();
         var awaited = await StartAttemptAsync(executor, Attempt("long", Noon));
 

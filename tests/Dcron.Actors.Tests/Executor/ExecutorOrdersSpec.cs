@@ -68,7 +68,8 @@ public sealed class ExecutorOrdersSpec(ITestOutputHelper output) : ExecutorTest(
     public async Task Applies_each_batch_once_and_in_order()
     {
         var executor = await StartConnectedAsync();
-        var (first, second) = (Attempt("a", Due), Attempt("b", Due));
+        var first = Attempt("a", Due);
+var second = Attempt("b", Due);
 
         await SendBatchAsync(executor, 2, taken: 0, new Order.Arm(second));
         await SendBatchAsync(executor, 1, taken: 1, new Order.Arm(first));

@@ -63,7 +63,8 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
         await SendOrdersAsync(executor, [.. Enumerable.Range(0, 5001).Select(i => new Order.Arm(Attempt($"j{i}", Due)))]);
 
         executor.Tell(new Hello(2, Self, Session: 12), Scheduler.Ref);
-        var (first, second) = (await Scheduler.ExpectMsgAsync<LedgerReport>(), await Scheduler.ExpectMsgAsync<LedgerReport>());
+        var first = await Scheduler.ExpectMsgAsync<LedgerReport>();
+var second = await Scheduler.ExpectMsgAsync<LedgerReport>();
 
         Assert.Equal((0, true, 5000, 12), (first.Part, first.More, first.Entries.Length, first.Session));
         Assert.Equal((1, false, 1, 12), (second.Part, second.More, second.Entries.Length, second.Session));

@@ -38,7 +38,8 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
     [Fact]
     public void The_stop_time_survives_serialization()
     {
-        var (row, notice) = (WireTable.ByType[typeof(DrainNotice)], new DrainNotice(0, Self) { StoppedBy = Noon });
+        var row = WireTable.ByType[typeof(DrainNotice)];
+var notice = new DrainNotice(0, Self) { StoppedBy = Noon };
 
         Assert.Equal(notice, row.Read(row.Write(notice)));
     }

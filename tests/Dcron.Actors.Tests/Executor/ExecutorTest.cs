@@ -49,7 +49,10 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(LongTimeo
 
     private protected IActorRef Start(Incarnation self)
     {
-        var (settings, peers, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref], IsLocal), Clock, BootClock);
+        var settings = Settings;
+var peers = new Peers([Directory.Ref], [History.Ref], IsLocal);
+var clock = Clock;
+var boot = BootClock;
         var runners = Shims is null ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles } : RunnerSet.All(NodeRules.Default, [], Shims);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }

@@ -28,7 +28,9 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(LongTi
     [Fact]
     public async Task An_executor_ignores_the_orders_for_an_earlier_process_of_its_node()
     {
-        var (settings, time, boot) = (DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" }, clock, new SteppedBootClock(clock));
+        var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+var time = clock;
+var boot = new SteppedBootClock(clock);
         var executor = Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot)));
         var armed = new ArmedAttempt(Attempt, Noon, Trigger.Schedule, 1, new ShellWork { Command = "hush" }, null, TimeSpan.Zero, HistoryPolicy.Default);
 
@@ -50,7 +52,9 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(LongTi
     [Fact]
     public async Task A_link_drops_and_logs_results_from_another_process_of_its_node()
     {
-        var (partition, executor, time) = (CreateTestProbe(), CreateTestProbe(), clock);
+        var partition = CreateTestProbe();
+var executor = CreateTestProbe();
+var time = clock;
         var node = new NodeInfo("n1", Self, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty);
         IReadOnlyList<IActorRef> partitions = [partition.Ref];
         var link = Sys.ActorOf(Props.Create(() => new ExecutorLink(1, node, executor.Ref, partitions, time)));

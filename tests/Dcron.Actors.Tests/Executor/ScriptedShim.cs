@@ -39,7 +39,8 @@ internal sealed class ScriptedShim
         foreach (var (key, command) in commands.Index())
         {
             var held = new Held { Key = (ulong)key, Attempt = command.Id.ToString(), StartedAt = command.Id.Execution.Due.ToUnixTimeMilliseconds() };
-            (held.OutputLimit, held.Context) = (1024, ByteString.CopyFrom(AttemptContext.Encode(command)));
+            held.OutputLimit = 1024;
+held.Context = ByteString.CopyFrom(AttemptContext.Encode(command));
             node.Send(new Frame { Held = held });
         }
 

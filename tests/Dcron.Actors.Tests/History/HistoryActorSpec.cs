@@ -226,7 +226,8 @@ public sealed class HistoryActorSpec : TestKit
     [Fact]
     public async Task Periodic_cleanup_does_not_block_writes()
     {
-        var (began, ends) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        var began = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+var ends = new TaskCompletionSource();
         store.OnTidy = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
         await GetHealthAsync();
         clock.Advance(TimeSpan.FromMinutes(1));

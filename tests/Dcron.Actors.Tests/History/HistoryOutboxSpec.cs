@@ -123,7 +123,8 @@ public sealed class HistoryOutboxSpec
         Gen.Select(Gen.Int[0, 3], Gen.Int[0, 9]).List[1, 60].Seeded().Sample(steps =>
         {
             var tried = new HistoryOutbox();
-            var (now, added) = (Noon, 0);
+            var now = Noon;
+var added = 0;
             var delivered = new List<AttemptId>();
             var inFlight = new Queue<long>();
             foreach (var (what, amount) in steps)

@@ -63,7 +63,8 @@ public sealed class HistoryRepliesSpec
         var attempts = Enumerable.Range(0, 100).Select(i => Attempt(i, reason: reason) with { Request = request });
         var execution = new RecordedExecution(Attempt(0).Id.Execution, [.. attempts]);
 
-        var (found, listed) = (HistoryReplies.ForExecution(execution), HistoryReplies.ForPage(new Page<RecordedExecution>([execution], null), id => id.ToString()));
+        var found = HistoryReplies.ForExecution(execution);
+var listed = HistoryReplies.ForPage(new Page<RecordedExecution>([execution], null), id => id.ToString());
 
         Assert.All<object>([found, listed], answer => Assert.InRange(MessageSize.OfMessage(answer), 1, MessageSize.MaxBytes));
         Assert.Equal((100, request), (found.Execution!.Attempts.Length, found.Execution.Attempts[0].Request));

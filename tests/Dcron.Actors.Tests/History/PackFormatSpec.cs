@@ -35,7 +35,8 @@ public sealed class PackFormatSpec
 
     private static List<AttemptRecord> Read(string data)
     {
-        var (names, records) = (new PackedNames(null), new List<AttemptRecord>());
+        var names = new PackedNames(null);
+var records = new List<AttemptRecord>();
         foreach (var entry in PackData.EntriesOf(new Pack(1, Due.ToUnixTimeSeconds(), Due.ToUnixTimeSeconds(), 77, Convert.FromHexString(data))))
             records.AddRange(entry.Read(names.Jobs[names.GetJobIndex(entry)], names.GetNodeName(entry), 0).ToRecords());
         return records;

@@ -40,7 +40,8 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task Accepts_orders_only_from_the_latest_session_and_stops_on_readmission()
     {
         var self = Start();
-        var (old, present) = (await AcceptConnectionAsync(0, LinkOffer.Open), await AcceptConnectionAsync(1, LinkOffer.Open));
+        var old = await AcceptConnectionAsync(0, LinkOffer.Open);
+var present = await AcceptConnectionAsync(1, LinkOffer.Open);
         Assert.Equal(self, Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, timeout.Token)).Message).Node.Process);
         present.Send(new LinkAdmitted(5));
         present.Send(new Hello(1, self, Session: 2));

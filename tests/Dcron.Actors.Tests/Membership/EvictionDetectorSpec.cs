@@ -19,7 +19,9 @@ public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(Str
     public async Task Terminates_a_member_that_the_scheduler_nodes_have_quarantined()
     {
         using var timeout = new CancellationTokenSource(Patience);
-        var (scheduler, cluster, clock) = (Cluster.Get(Sys).SelfAddress, Cluster.Get(executor), new FakeTimeProvider());
+        var scheduler = Cluster.Get(Sys).SelfAddress;
+var cluster = Cluster.Get(executor);
+var clock = new FakeTimeProvider();
         await Cluster.Get(Sys).JoinAsync(scheduler, timeout.Token);
         await cluster.JoinAsync(scheduler, timeout.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, cluster.State.Members.Count), Patience);

@@ -17,7 +17,10 @@ public abstract class HardCasesSpec : IDisposable
     {
         world = new(schedulers: 3, executors: 1, seed: 1, hasCertificates);
         Advance(15);
-        (a, b, c, executor) = (world.FindNodeOn(0)!, world.FindNodeOn(1)!, world.FindNodeOn(2)!, world.FindNodeOn(3)!);
+        a = world.FindNodeOn(0)!;
+b = world.FindNodeOn(1)!;
+c = world.FindNodeOn(2)!;
+executor = world.FindNodeOn(3)!;
         Assert.Same(a, world.Scheduler);
     }
 

@@ -62,7 +62,8 @@ public sealed class MembershipSpec
 
     private static void InjectFault(SimulatedWorld world, Fault fault)
     {
-        var (host, time) = (fault.Where % world.HostCount, TimeSpan.FromMilliseconds(100 * fault.Time));
+        var host = fault.Where % world.HostCount;
+var time = TimeSpan.FromMilliseconds(100 * fault.Time);
         var part = Enumerable.Range(0, world.HostCount).Where(h => (fault.Where >> h & 1) == 1).ToList();
         switch (fault.Kind)
         {

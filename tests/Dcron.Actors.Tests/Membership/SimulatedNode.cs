@@ -102,7 +102,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     private void PollStore()
     {
         nextStorePoll = world.Now + (Coordinator!.IsBusy || !reachability.AllReachable ? MembershipActor.BusyPollInterval : MembershipActor.PollInterval);
-        var (asked, own) = (world.Now, new StoreHeartbeat(Self, ++heartbeatCount, IsMember));
+        var asked = world.Now;
+var own = new StoreHeartbeat(Self, ++heartbeatCount, IsMember);
         isPolling = true;
         world.AskStore(this, store => store.WriteHeartbeatAndRead(own), (answer, took) =>
         {

@@ -33,7 +33,8 @@ internal sealed partial class SimulatedWorld
         bool TryWriteTerm(SimulatedStore store)
         {
             if (term != recovered) return false;
-            (store.HasTerms, term) = (true, recovered + 1);
+            store.HasTerms = true;
+term = recovered + 1;
             return true;
         }
 

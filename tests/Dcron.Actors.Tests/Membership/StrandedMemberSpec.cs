@@ -25,7 +25,9 @@ public sealed class StrandedMemberSpec : IAsyncDisposable
     [Fact]
     public async Task A_stranded_executor_terminates_so_that_the_new_scheduler_can_come_up()
     {
-        var (first, second, stranded) = (Cluster.Get(s1), Cluster.Get(s2), Cluster.Get(executor));
+        var first = Cluster.Get(s1);
+var second = Cluster.Get(s2);
+var stranded = Cluster.Get(executor);
         // A long timeout, so that s1 never downs the executor on a slow machine.
         StartMembership(s1, "s1", stableAfter: TimeSpan.FromHours(1));
         await UntilAsync("s1 is up", () => first.SelfMember.Status == MemberStatus.Up);

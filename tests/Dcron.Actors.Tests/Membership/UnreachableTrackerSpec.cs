@@ -19,7 +19,8 @@ public sealed class UnreachableTrackerSpec
     [InlineData("cx", "xc", "x")] // x's report confirms the broken link
     public void Counts_persistent_reports_and_recent_ones_that_confirm_them(string lasting, string young, string silent)
     {
-        var (reachability, stableAfter) = (new ReachabilityTracker(), TimeSpan.FromSeconds(5));
+        var reachability = new ReachabilityTracker();
+var stableAfter = TimeSpan.FromSeconds(5);
         var tracker = new UnreachableTracker(Id('b'), reachability, stableAfter, watchers: 9);
         var voters = "abcxy".Select(name => new Voter(Id(name), IsScheduler: name < 'x', IsUp: true)).ToList();
         reachability.Update(ParseReports(lasting), TimeSpan.Zero);

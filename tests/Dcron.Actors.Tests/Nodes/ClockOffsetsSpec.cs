@@ -11,7 +11,8 @@ public sealed class ClockOffsetsSpec
     [InlineData(0, 0, 0, -9000, -8000, -7000, -6000, -5000, -4000, -3000, -2000, -1000, 0)] // pulses that queued up at a frozen node
     public void Warns_once_about_a_steady_clock_offset(int warnings, params int[] milliseconds)
     {
-        var (clocks, node) = (new ClockOffsets(), new Incarnation(1));
+        var clocks = new ClockOffsets();
+var node = new Incarnation(1);
 
         Assert.Equal(warnings, milliseconds.Count(offset => clocks.ShouldWarn(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset)))));
     }

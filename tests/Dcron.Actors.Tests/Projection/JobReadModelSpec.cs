@@ -70,7 +70,8 @@ public sealed class JobReadModelSpec
             var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
             var whole = Names(readModel.Select(query, 0, 100).Items);
 
-            var (byOffset, byPlace) = (new List<JobView>(), new List<JobView>());
+            var byOffset = new List<JobView>();
+var byPlace = new List<JobView>();
             for (var offset = 0; offset < count; offset += limit) byOffset.AddRange(readModel.Select(query, offset, limit).Items);
             for (JobPlace? place = null; place is not null || byPlace.Count == 0;)
             {

@@ -15,7 +15,8 @@ public sealed class JobRowsSpec
         var change = Gen.Select(Gen.Int[0, 1500], Gen.Int[0, 3]);
         change.Array[0, 900].Array[1, 8].Seeded().Sample(steps =>
         {
-            var (rows, model) = (JobRows.Empty, new SortedDictionary<JobId, JobView>());
+            var rows = JobRows.Empty;
+var model = new SortedDictionary<JobId, JobView>();
             foreach (var step in steps)
             {
                 var changes = new Dictionary<JobId, JobView?>();
@@ -43,7 +44,8 @@ public sealed class JobRowsSpec
         var many = JobRows.Empty.With(Enumerable.Range(0, 5000).Select(i => KeyValuePair.Create<JobId, JobView?>(JobId.Of($"j{i:0000}"), Job($"j{i:0000}"))));
         var changed = many.With([KeyValuePair.Create<JobId, JobView?>(JobId.Of("j2500"), null)]);
 
-        var (before, after) = (many.Blocks.ToArray(), changed.Blocks.ToArray());
+        var before = many.Blocks.ToArray();
+var after = changed.Blocks.ToArray();
         Assert.Equal(before.Length, after.Length);
         Assert.Single(before.Zip(after), pair => !ReferenceEquals(pair.First, pair.Second));
     }

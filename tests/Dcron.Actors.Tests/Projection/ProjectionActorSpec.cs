@@ -26,7 +26,9 @@ public sealed class ProjectionActorSpec : TestKit
     {
         projection = new JobProjection(TimeSpan.FromSeconds(10), clock);
         scheduler = CreateTestProbe();
-        var (shown, told, time) = (projection, scheduler.Ref, clock);
+        var shown = projection;
+var told = scheduler.Ref;
+var time = clock;
         actor = Sys.ActorOf(Props.Create(() => new ProjectionActor(shown, told, time)));
     }
 
@@ -35,7 +37,8 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Is_complete_once_every_partition_has_sent_all_its_jobs()
     {
-        var (first, second) = (JobsInPartition(0), JobsInPartition(1));
+        var first = JobsInPartition(0);
+var second = JobsInPartition(1);
         SendUpdate(1, second, partition: 1, partitions: 2);
         await AwaitReadModelAsync(p => p.Count == second.Length && !p.Complete);
         SendUpdate(1, first[..1], partition: 0, partitions: 2, whole: false);
@@ -76,7 +79,8 @@ public sealed class ProjectionActorSpec : TestKit
     public async Task Tracks_finished_executions_that_may_not_be_fully_recorded()
     {
         await LoadJobsAsync(Job("a"));
-        var (a, gone) = (ExecutionId.Scheduled(JobId.Of("a"), Noon), ExecutionId.Scheduled(JobId.Of("gone"), Noon));
+        var a = ExecutionId.Scheduled(JobId.Of("a"), Noon);
+var gone = ExecutionId.Scheduled(JobId.Of("gone"), Noon);
 
         actor.Tell(new JobsUpdate(3, 0, 1, ++updateNumber, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
         Assert.True((await AwaitReadModelAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
@@ -88,7 +92,8 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task A_partition_can_delete_only_its_own_jobs()
     {
-        var (mine, others) = (Job("a"), Job("b"));
+        var mine = Job("a");
+var others = Job("b");
         Assert.NotEqual(PartitionOf(mine), PartitionOf(others));
         SendUpdate(1, [mine], partition: PartitionOf(mine), partitions: 2);
         SendUpdate(1, [others], partition: PartitionOf(others), partitions: 2);
@@ -196,7 +201,9 @@ public sealed class ProjectionActorSpec : TestKit
     [Fact]
     public async Task Serves_a_reader_that_waited_before_the_actor_started()
     {
-        var (early, partition, time) = (new JobProjection(TimeSpan.FromSeconds(10), clock), CreateTestProbe(), clock);
+        var early = new JobProjection(TimeSpan.FromSeconds(10), clock);
+var partition = CreateTestProbe();
+var time = clock;
         var reading = early.LatestAsync(Cancel);
 
         var late = Sys.ActorOf(Props.Create(() => new ProjectionActor(early, partition.Ref, time)));

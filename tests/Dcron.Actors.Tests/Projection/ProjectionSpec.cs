@@ -24,7 +24,8 @@ public sealed class ProjectionSpec(ITestOutputHelper output) : SingleNodeTest(ou
         await StartDirectoryAsync();
         var scheduler = StartScheduler();
         await GetSchedulerStatusAsync(scheduler);
-        var (projection, clock) = (new JobProjection(TimeSpan.FromSeconds(60), Clock), Clock);
+        var projection = new JobProjection(TimeSpan.FromSeconds(60), Clock);
+var clock = Clock;
         var proxy = Sys.ActorOf(Props.Create(() => new Proxy(scheduler)));
         Sys.ActorOf(Props.Create(() => new ProjectionActor(projection, proxy, clock)));
         var client = new DcronClient(proxy, ActorRefs.Nobody, new ClusterPeers(Sys), TimeSpan.FromSeconds(60), Clock, projection);

@@ -20,7 +20,8 @@ public sealed class ForgeriesSpec : TlsTest
     [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not include its host name 127.0.0.2")]
     public async Task Rejects_a_join_with_an_uncertified_role_name_or_host(string lie, string why)
     {
-        var (first, liar) = (await BootstrapClusterAsync(), Start("web", "executor", lie));
+        var first = await BootstrapClusterAsync();
+var liar = Start("web", "executor", lie);
 
         liar.Cluster.Join(first.Address);
 
@@ -44,7 +45,8 @@ public sealed class ForgeriesSpec : TlsTest
     [Fact]
     public async Task Accepts_only_an_executors_own_reports_regardless_of_wrapping()
     {
-        var (first, web) = (await BootstrapClusterAsync(), Start("web", "executor"));
+        var first = await BootstrapClusterAsync();
+var web = Start("web", "executor");
         var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
         first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.InboxActor(first)), PoisonPill.Instance, manager), "scheduler");
         first.System.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")), "proxy");
@@ -52,8 +54,11 @@ public sealed class ForgeriesSpec : TlsTest
         mediator.Tell(new Put(first.Inbox));
         await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), Patience);
         await web.JoinAsync(first);
-        var (own, inbox, proxy) = (new Incarnation(web.Cluster.SelfUniqueAddress.Uid), (IInternalActorRef)web.ResolveInbox(first), web.SelectActor(first, "user/proxy"));
-        var (order, report) = (new OrderBatch(1, own, 1, []), new OrdersTaken(1, own, 1));
+        var own = new Incarnation(web.Cluster.SelfUniqueAddress.Uid);
+var inbox = (IInternalActorRef)web.ResolveInbox(first);
+var proxy = web.SelectActor(first, "user/proxy");
+        var order = new OrderBatch(1, own, 1, []);
+var report = new OrdersTaken(1, own, 1);
 
         object[] forged =
         [
@@ -95,7 +100,9 @@ public sealed class ForgeriesSpec : TlsTest
     [Fact]
     public async Task Accepts_a_quarantine_notice_only_from_a_scheduler_node()
     {
-        var (joining, web, first) = (Start("door", "api"), Start("web", "executor"), Start("first", "scheduler"));
+        var joining = Start("door", "api");
+var web = Start("web", "executor");
+var first = Start("first", "scheduler");
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(ThisActorSystemQuarantinedEvent));
         joining.System.EventStream.Subscribe(joining.Inbox, typeof(DisassociatedEvent));
         foreach (var other in new[] { web, first })

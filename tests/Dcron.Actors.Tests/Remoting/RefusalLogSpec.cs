@@ -8,7 +8,8 @@ public sealed class RefusalLogSpec
     [Fact]
     public void Prevents_log_flooding_and_log_injection_by_peers()
     {
-        var (log, clock) = (new RecordingLog(), new FakeTimeProvider());
+        var log = new RecordingLog();
+var clock = new FakeTimeProvider();
         var refusals = new RefusalLog(log, clock);
 
         for (var i = 0; i < 1000; i++) refusals.Warn($"peer\n{i / 2}");

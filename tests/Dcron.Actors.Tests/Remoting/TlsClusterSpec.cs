@@ -14,7 +14,9 @@ public sealed class TlsClusterSpec : TlsTest
     [Fact]
     public async Task Accepts_all_Akka_messages_from_every_role_between_join_and_leave()
     {
-        var (first, executor, api) = (await BootstrapClusterAsync(), Start("web", "executor"), Start("door", "api"));
+        var first = await BootstrapClusterAsync();
+var executor = Start("web", "executor");
+var api = Start("door", "api");
         TlsNode[] all = [first, executor, api];
         foreach (var node in all) DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
         await executor.JoinAsync(first);
@@ -37,7 +39,8 @@ public sealed class TlsClusterSpec : TlsTest
     [Fact]
     public async Task Delivers_a_burst_of_small_and_large_messages_in_order()
     {
-        var (first, second) = (Start("first", "scheduler"), Start("second", "api"));
+        var first = Start("first", "scheduler");
+var second = Start("second", "api");
         await first.PingAsync(second);
         var sent = Enumerable.Range(0, 100).Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i))).ToList();
 
@@ -50,7 +53,8 @@ public sealed class TlsClusterSpec : TlsTest
     [Fact]
     public async Task Presents_a_renewed_certificate_without_restarting_or_disconnecting()
     {
-        var (first, late) = (Start("first", "scheduler"), Start(IssueCredentials("late", "executor", daysAgo: 100)));
+        var first = Start("first", "scheduler");
+var late = Start(IssueCredentials("late", "executor", daysAgo: 100));
         await first.UntilRefusedAsync("expired", () => late.SelectActor(first).Tell(new Departing()));
 
         late.Trust.Replace(IssueCredentials("late", "executor"));
@@ -66,7 +70,9 @@ public sealed class TlsClusterSpec : TlsTest
     [Fact]
     public async Task Closes_the_connections_of_a_revoked_node_and_rejects_new_ones()
     {
-        var (first, revoked, other) = (Start("first", "scheduler"), Start("door", "api"), Start("other", "api"));
+        var first = Start("first", "scheduler");
+var revoked = Start("door", "api");
+var other = Start("other", "api");
         await Task.WhenAll(revoked.PingAsync(first), other.PingAsync(first));
         var before = first.Trust.Current;
         var entry = new TrustedNode("door", NodeKeys.ExportPublicKey(revoked.Trust.Certificate), ["api"], "", "", RevokedAt: Now);

@@ -174,7 +174,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         for (var i = 1; i <= 25; i++) await ApplyCommandAsync(keeper, new CalendarCommand.Put(Sundays with { Description = $"{i}" }), i);
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("calendars")));
 
-        var (partitions, time) = ((IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref], clock);
+        var partitions = (IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref];
+var time = clock;
         var old = Sys.ActorOf(Props.Create(() => new CalendarActor(1, partitions, time, null)));
         await WatchAsync(old);
 
@@ -184,7 +185,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
 
     private async Task<IActorRef> StartAsync(long term = 1, long version = 0)
     {
-        var (partitions, time) = ((IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref], clock);
+        var partitions = (IReadOnlyList<IActorRef>)[FirstPartition.Ref, SecondPartition.Ref];
+var time = clock;
         var keeper = Sys.ActorOf(Props.Create(() => new CalendarActor(term, partitions, time, null)));
         await AcknowledgeUpdateAsync(keeper, version);
         return keeper;

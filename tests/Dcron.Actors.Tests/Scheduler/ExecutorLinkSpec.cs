@@ -32,8 +32,12 @@ public sealed class ExecutorLinkSpec : TestKit
 
     public ExecutorLinkSpec(ITestOutputHelper output) : base(Store.Settings, "link", output)
     {
-        (owner, executor, partitions) = (CreateTestProbe("owner"), CreateTestProbe("executor"), [CreateTestProbe("p0"), CreateTestProbe("p1")]);
-        var (to, parts, time) = (executor.Ref, partitions.Select(p => p.Ref).ToList(), clock);
+        owner = CreateTestProbe("owner");
+executor = CreateTestProbe("executor");
+partitions = [CreateTestProbe("p0"), CreateTestProbe("p1")];
+        var to = executor.Ref;
+var parts = partitions.Select(p => p.Ref).ToList();
+var time = clock;
         link = owner.ChildActorOf(Props.Create(() => new ExecutorLink(Term, Node, to, parts, time)));
     }
 
@@ -175,7 +179,8 @@ public sealed class ExecutorLinkSpec : TestKit
     public async Task An_oversized_order_fails_its_own_attempt_without_blocking_others()
     {
         await ConnectAsLinkedExecutorAsync();
-        var (huge, small) = (Arm(1, 5_000_000), Arm(2, 10));
+        var huge = Arm(1, 5_000_000);
+var small = Arm(2, 10);
 
         link.Tell(new SendOrders(session, [huge, small]));
 
@@ -337,7 +342,8 @@ public sealed class ExecutorLinkSpec : TestKit
     [Fact]
     public async Task Reconnects_through_a_new_gateway_and_ignores_the_previous_one()
     {
-        var (before, hub) = (await ExpectHelloAsync(), CreateTestProbe());
+        var before = await ExpectHelloAsync();
+var hub = CreateTestProbe();
         link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref));
         session = (await hub.ExpectMsgAsync<Hello>()).Session;
         link.Tell(Ledger(previousTerm: 1), executor.Ref);

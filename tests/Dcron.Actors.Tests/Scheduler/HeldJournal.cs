@@ -70,7 +70,11 @@ internal sealed class Store
     /// <summary>Blocks further writes to persistence IDs that start with the given prefix.</summary>
     public void Hold(string idPrefix = "")
     {
-        lock (guard) (heldIdPrefix, hold, writeHeld) = (idPrefix, new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        lock (guard) {
+heldIdPrefix = idPrefix;
+hold = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+writeHeld = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+}
     }
 
     /// <summary>Completes when a write is blocked.</summary>

@@ -95,7 +95,8 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var partition = await StartAsync();
         await PutAsync(partition, Job("a"));
         var projection = await SubscribeAndSyncAsync(partition);
-        var (a, x) = (JobId.Of("a"), JobId.Of("x"));
+        var a = JobId.Of("a");
+var x = JobId.Of("x");
 
         partition.Tell(new DependentsKnown(Dependents.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
 
@@ -153,7 +154,8 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     public async Task Drops_a_subscriber_that_does_not_renew_its_subscription()
     {
         var partition = await StartAsync();
-        var (stays, leaves) = (await SubscribeAndSyncAsync(partition), await SubscribeAndSyncAsync(partition));
+        var stays = await SubscribeAndSyncAsync(partition);
+var leaves = await SubscribeAndSyncAsync(partition);
         await AdvanceToAsync(partition, Noon + JobFeed.SubscriptionTimeout - TimeSpan.FromSeconds(1));
         partition.Tell(new ProjectionSubscribed(stays.Ref, 8, Reload: false, 0));
         await stays.ExpectMsgAsync<JobsUpdate>();

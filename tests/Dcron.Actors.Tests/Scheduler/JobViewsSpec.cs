@@ -15,7 +15,8 @@ public sealed class JobViewsSpec(ITestOutputHelper output) : PartitionTest(outpu
         var partition = await StartAsync();
         ConnectNode1(partition);
         await PutAsync(partition, Job("a", "@manually"));
-        var (few, many) = (RunOverrides.None with { Arguments = ["--full"] }, RunOverrides.None with { Arguments = [new string('x', 100_000)] });
+        var few = RunOverrides.None with { Arguments = ["--full"] };
+var many = RunOverrides.None with { Arguments = [new string('x', 100_000)] };
         await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m1") { Overrides = few });
         var run = await AskAndExpectAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2") { Overrides = many });
 

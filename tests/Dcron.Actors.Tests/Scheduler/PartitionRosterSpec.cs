@@ -28,7 +28,8 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
         await PutAsync(partition, Job("a"));
         await PutAsync(partition, Job("b"));
 
-        var (first, second) = (Entries.OfType<PartitionEvents>().First(), Entries.OfType<PartitionEvents>().Last());
+        var first = Entries.OfType<PartitionEvents>().First();
+var second = Entries.OfType<PartitionEvents>().Last();
         Assert.Equal(["n1 Able", "n2 Able"], first.Roster.Select(c => $"{c.Node} {c.Standing}"));
         Assert.Empty(second.Roster);
     }

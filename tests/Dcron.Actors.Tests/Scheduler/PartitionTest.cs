@@ -47,7 +47,12 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
 
     private protected Props PartitionProps(long term)
     {
-        var (settings, options, owner, history, watchers, clock) = (Settings, Options, Owner.Ref, History.Ref, Watchers.Ref, Clock);
+        var settings = Settings;
+var options = Options;
+var owner = Owner.Ref;
+var history = History.Ref;
+var watchers = Watchers.Ref;
+var clock = Clock;
         return Props.Create(() => new PartitionActor(0, term, settings, options, owner, history, watchers, clock));
     }
 

@@ -35,7 +35,8 @@ internal sealed class ReturnGraceScenario
         int grace = 60, string schedule = "0 0 12 * * *", Func<JobDefinition, JobDefinition>? change = null, ILoggingAdapter? log = null,
         PartitionOptions? options = null)
     {
-        (this.log, this.options) = (log ?? new FailOnErrorLogger(), options);
+        this.log = log ?? new FailOnErrorLogger();
+this.options = options;
         Partition = NewPartition();
         Partition.BeginTerm(Now);
         RunRound(new NodesAwaited([]));

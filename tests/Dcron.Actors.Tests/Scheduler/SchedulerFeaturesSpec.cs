@@ -52,7 +52,8 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : SingleNode
     [Fact]
     public async Task An_actor_stashes_messages_in_order_until_it_has_the_facts()
     {
-        var (scheduler, facts) = (CreateTestProbe(), new SchedulerFacts(null, ExecutorRegistry.Empty, null));
+        var scheduler = CreateTestProbe();
+var facts = new SchedulerFacts(null, ExecutorRegistry.Empty, null);
         var actor = Sys.ActorOf(Props.Create(() => new FactsActor(1, scheduler.Ref)));
         actor.Tell("during recovery", TestActor);
         await scheduler.ExpectMsgAsync<SubscribeToFacts>(cancellationToken: Cancel);

@@ -69,7 +69,10 @@ public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(L
 
     private IActorRef Start()
     {
-        var (scheduler, partition, watchdog, time) = (Scheduler.Ref, Partition.Ref, Watchdog.Ref, clock);
+        var scheduler = Scheduler.Ref;
+var partition = Partition.Ref;
+var watchdog = Watchdog.Ref;
+var time = clock;
         Func<IReadOnlyList<ICanTell>> watchdogs = () => [watchdog];
         IReadOnlyList<IActorRef> asked = [partition];
         return Sys.ActorOf(Props.Create(() => new SchedulerHeartbeat(7, "s1", scheduler, asked, watchdogs, time)));

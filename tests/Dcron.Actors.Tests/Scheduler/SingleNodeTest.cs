@@ -69,8 +69,11 @@ public abstract class SingleNodeTest : TestKit
     private protected IActorRef StartExecutor()
     {
         var runners = new RunnerSet(Runner, new NoopRunner()) { SetUp = (_, step, _) => Task.FromResult(step()) };
-        var (settings, self, peers, clock, boot) =
-            (Settings, new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), new ClusterPeers(Sys), Clock, bootClock);
+        var settings = Settings;
+var self = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
+var peers = new ClusterPeers(Sys);
+var clock = Clock;
+var boot = bootClock;
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)), ClusterPeers.ExecutorName);
     }
 
@@ -88,7 +91,10 @@ public abstract class SingleNodeTest : TestKit
 
     private Props SchedulerProps()
     {
-        var (settings, options, features, clock) = (Settings, Options, Features.ToArray(), Clock);
+        var settings = Settings;
+var options = Options;
+var features = Features.ToArray();
+var clock = Clock;
         return Props.Create(() => new SchedulerActor(settings, options, features, clock));
     }
 

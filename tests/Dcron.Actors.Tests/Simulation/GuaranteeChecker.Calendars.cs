@@ -9,7 +9,11 @@ internal sealed partial class GuaranteeChecker
     private CalendarCatalogue calendars = CalendarCatalogue.Empty;
     private DateTimeOffset? excludedFrom;
 
-    public void RecordCalendarUpdate(CalendarCatalogue asked) => (calendars, excludedFrom) = (asked, null);
+    public void RecordCalendarUpdate(CalendarCatalogue asked) 
+{
+calendars = asked;
+excludedFrom = null;
+}
 
     // Once all nodes have confirmed the update, no excluded future due time may start.
     public void RecordCalendarReply(CalendarsRecorded answer, DateTimeOffset now)

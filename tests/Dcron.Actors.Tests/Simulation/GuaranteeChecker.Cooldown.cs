@@ -9,19 +9,22 @@ internal sealed partial class GuaranteeChecker
     /// <returns>The number of runs that followed a cooldown, and the number of skips that a cooldown caused after a run ended.</returns>
     public (int Runs, int Skips) CheckCooldowns()
     {
-        var (runs, skips) = (0, 0);
+        var runs = 0;
+var skips = 0;
         foreach (var events in Events().GroupBy(e => e.Job))
         {
             JobState? job = null;
             // The scheduler may ignore a run that was killed before the job had a cooldown.
-            var (certain, latest) = ((DateTimeOffset?)null, (DateTimeOffset?)null);
+            var certain = (DateTimeOffset?)null;
+var latest = (DateTimeOffset?)null;
             foreach (var e in events)
             {
                 var cooldown = job?.Definition.Cooldown ?? TimeSpan.Zero;
                 switch (e)
                 {
                     case JobEvent.Put when job is null or { Deleted: true }:
-                        (certain, latest) = (null, null);
+                        certain = null;
+latest = null;
                         break;
                     case JobEvent.Put x when x.Definition.Cooldown == TimeSpan.Zero:
                         certain = null;

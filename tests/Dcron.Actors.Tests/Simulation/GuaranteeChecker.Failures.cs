@@ -12,7 +12,8 @@ internal sealed partial class GuaranteeChecker
         var pauses = 0;
         foreach (var events in Events().GroupBy(e => e.Job))
         {
-            var (job, mustPause) = ((JobState?)null, false);
+            var job = (JobState?)null;
+var mustPause = false;
             foreach (var e in events)
             {
                 Require(mustPause == e is JobEvent.Paused { By: Pause.ByFailureGuard }, $"{e} follows {job?.ConsecutiveFailures} failures");

@@ -9,7 +9,11 @@ internal sealed partial class GuaranteeChecker
     private PauseRules rules = PauseRules.None;
     private bool areRulesConfirmed;
 
-    public void RecordPauseUpdate(PauseRules asked) => (rules, areRulesConfirmed) = (asked, false);
+    public void RecordPauseUpdate(PauseRules asked) 
+{
+rules = asked;
+areRulesConfirmed = false;
+}
 
     // Once all nodes have confirmed the update, no scheduled attempt of a paused job may start.
     public void RecordPauseReply(PausesApplied answer) => areRulesConfirmed |= answer.Version == rules.Version && answer.Unreached.Count == 0;

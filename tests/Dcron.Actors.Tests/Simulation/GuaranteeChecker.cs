@@ -59,7 +59,8 @@ internal sealed partial class GuaranteeChecker(List<PartitionEvents> journal)
 
     public void CheckStart(ArmedAttempt attempt, NodeInfo node, DateTimeOffset now)
     {
-        var (id, execution) = (attempt.Id, attempt.Id.Execution);
+        var id = attempt.Id;
+var execution = attempt.Id.Execution;
         Require(id.Node == node.Name, $"{id} started on {node.Name}");
         Require(attempt.Revision >= MinAllowedRevision(execution.Job), $"{id} of revision {attempt.Revision} started at {now:O}, after that was edited or deleted:\n{DescribeEvents(execution)}");
         Require(IsManual(attempt) || !paused.Contains(execution.Job), $"{id} started at {now:O}, though the job is paused");

@@ -34,7 +34,8 @@ internal sealed class HealthObserver(DateTimeOffset since)
     /// <param name="probe">Returns the attempts of a node's executor, or null if it does not respond.</param>
     public void Evaluate(Partition partition, IEnumerable<JobEvent> journal, ImmutableArray<NodeView> up, Func<string, NodeAttempts?> probe, DateTimeOffset now)
     {
-        (lastEvaluatedAt, nodes) = (now, up);
+        lastEvaluatedAt = now;
+nodes = up;
         if (term?.Partition != partition) term = (partition, new StallDetector(Times, "scheduler", 1, now));
         var detector = term.Value.Detector;
         detector.RecordSample(0, partition.SampleWork(now));

@@ -54,7 +54,9 @@ public sealed class SchedulingSpec
 
         RunMany(AdoptionScenarios, 150, scenario => reached.Add(RunWithAdoption(scenario)));
 
-        var (survived, fenced, cutOff) = (reached.Sum(r => r.Survived), reached.Sum(r => r.Fenced), reached.Sum(r => r.CutOff));
+        var survived = reached.Sum(r => r.Survived);
+var fenced = reached.Sum(r => r.Fenced);
+var cutOff = reached.Sum(r => r.CutOff);
         Assert.True(
             survived >= TestDepth.Scale(100) && Math.Min(fenced, cutOff) >= TestDepth.Scale(5),
             $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
@@ -78,7 +80,8 @@ public sealed class SchedulingSpec
 
         RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, dependents: scenario.Length % 10 == 0, JobWithCooldown).CheckCooldowns()));
 
-        var (runs, skips) = (reached.Sum(r => r.Runs), reached.Sum(r => r.Skips));
+        var runs = reached.Sum(r => r.Runs);
+var skips = reached.Sum(r => r.Skips);
         Assert.True(Math.Min(runs, skips) >= TestDepth.Scale(1000), $"Too few cases: {runs} runs, {skips} skips.");
 
         static JobDefinition JobWithCooldown(string name, int variant) => variant % 7 == 3

@@ -32,7 +32,8 @@ internal sealed partial class SimulatedExecutor
     /// <summary>Simulates the loss of the machine, with its commands, their results and the start ledger.</summary>
     public void LoseMachine()
     {
-        (Alive, HasMachine) = (false, false);
+        Alive = false;
+HasMachine = false;
         KillCommands();
     }
 
@@ -52,7 +53,8 @@ internal sealed partial class SimulatedExecutor
             fences.Remove(id);
             promises.AllowLoss(id);
             if (!starts[id].Exclusive || !endTimes.TryGetValue(id, out var end) || end <= at) continue;
-            (endTimes[id], forcedOutcomes[id]) = (at, (Outcome.Lost, "fenced"));
+            endTimes[id] = at;
+forcedOutcomes[id] = (Outcome.Lost, "fenced");
             promises.Coverage.Fenced++;
         }
 

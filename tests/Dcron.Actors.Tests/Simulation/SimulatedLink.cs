@@ -15,7 +15,9 @@ internal sealed class SimulatedLink
 
     public SimulatedLink(long term, SimulatedExecutor executor, Action<object> toPartition)
     {
-        (this.term, Executor, this.toPartition) = (term, executor, toPartition);
+        this.term = term;
+Executor = executor;
+this.toPartition = toPartition;
         Self = new CallbackActorRef($"link-{executor.Node.Incarnation}", m => Send((SendOrders)m));
         SendHello();
     }

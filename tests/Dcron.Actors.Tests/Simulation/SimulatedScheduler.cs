@@ -31,7 +31,10 @@ internal sealed class SimulatedScheduler
         DateTimeOffset now, FormatGate? formats = null)
     {
         Partition = new(Settings, Log, options: new PartitionOptions(formats));
-        (Term, this.journal, this.calendars, this.pauses) = (term, journal, calendars, pauses);
+        Term = term;
+this.journal = journal;
+this.calendars = calendars;
+this.pauses = pauses;
         self = new CallbackActorRef("partition", _ => { });
         foreach (var entry in journal) Partition.Recover(entry);
         foreach (var entry in calendars) Partition.Recover(entry);

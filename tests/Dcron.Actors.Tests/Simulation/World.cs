@@ -44,7 +44,8 @@ internal sealed partial class World
     {
         HasLongCommands = graces.Length > 0;
         foreach (var (i, grace) in graces.Index()) SetReturnGrace($"n{i}", grace);
-        (this.clockErrors, this.dependencies) = (clockErrors, dependencies);
+        this.clockErrors = clockErrors;
+this.dependencies = dependencies;
         Guarantees = new GuaranteeChecker(journal);
         scheduler = new SimulatedScheduler(1, journal, calendarJournal, pauseJournal, dependencies, Now);
         for (var i = 0; i < 3; i++) StartExecutor($"n{i}", hasStartLedger: false);
@@ -249,7 +250,8 @@ internal sealed partial class World
     public void CheckRecovery()
     {
         var recovered = new SimulatedScheduler(scheduler.Term, journal, calendarJournal, pauseJournal, dependencies, Now);
-        var (live, again) = (SimulatedScheduler.Describe(scheduler.Partition), SimulatedScheduler.Describe(recovered.Partition));
+        var live = SimulatedScheduler.Describe(scheduler.Partition);
+var again = SimulatedScheduler.Describe(recovered.Partition);
         GuaranteeChecker.Require(live == again, $"The live state\n{live}\nis not that of the journal\n{again}");
     }
 
@@ -272,7 +274,8 @@ internal sealed partial class World
         latestExecutors.TryGetValue(name, out var before);
         before?.Crash(Now);
         var node = new NodeInfo(name, new Incarnation(++incarnations), ImmutableSortedDictionary<string, string>.Empty);
-        var (clockError, grace) = (clockErrors[incarnations % clockErrors.Length], returnGraces.GetValueOrDefault(name));
+        var clockError = clockErrors[incarnations % clockErrors.Length];
+var grace = returnGraces.GetValueOrDefault(name);
         var executor = new SimulatedExecutor(node, clockError, grace, this, before is { HasMachine: true } ? before : null, hasStartLedger);
         latestExecutors[name] = executor;
         links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));

@@ -46,7 +46,8 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
 
         var trace = await WaitForTraceAsync(attempt);
         Assert.Equal(["plan 1", "persist 1", "run 2", "end 2", "job backup 2"], trace.Select(span => $"{span.DisplayName} {span.GetTagItem("dcron.term")}"));
-        var (run, root) = (trace[2], trace[^1]);
+        var run = trace[2];
+var root = trace[^1];
         Assert.All(trace[..^1], span => Assert.Equal((root.TraceId, root.SpanId), (span.TraceId, span.ParentSpanId)));
         Assert.Equal((default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)), (root.ParentSpanId, root.Status, root.Duration));
         Assert.Equal(Options.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
@@ -75,7 +76,9 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     public void A_lost_attempt_keeps_its_span_ID_and_a_revoked_one_gets_a_disarm_span()
     {
         using var listener = Listen();
-        var (round, lost, later) = (new RoundSpans(Options.Traces!), AttemptIdFor("lost"), Due.AddSeconds(20));
+        var round = new RoundSpans(Options.Traces!);
+var lost = AttemptIdFor("lost");
+var later = Due.AddSeconds(20);
         round.Add(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
         round.Add(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptIdFor("paused")));
         Assert.Empty(spans);

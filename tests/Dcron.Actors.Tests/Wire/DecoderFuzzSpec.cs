@@ -92,7 +92,8 @@ public sealed class DecoderFuzzSpec
 
     private static void ReadPack(byte[] data)
     {
-        var (names, due) = (new PackedNames(null), HistoryRecords.Noon.ToUnixTimeSeconds());
+        var names = new PackedNames(null);
+var due = HistoryRecords.Noon.ToUnixTimeSeconds();
         var pack = new Pack(1, due, due, 1, data);
         var order = PackData.OrderOf(pack);
         foreach (var entry in PackData.EntriesOf(pack)) entry.Read(names.Jobs[names.GetJobIndex(entry)], names.GetNodeName(entry), order).MergeWith(null);

@@ -66,7 +66,8 @@ public sealed class PartitionEntriesSpec
     {
         var entry = Entry(3 * PartitionEntries.MinOpenExecutionsToCompress);
         var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(JobWithArmedAttempts)], [], []);
-        var (mark, old) = (new BlockingFormatMarker(), new HashSet<string> { "scheduler", "name:old" });
+        var mark = new BlockingFormatMarker();
+var old = new HashSet<string> { "scheduler", "name:old" };
         List<HashSet<string>> members = [["scheduler", "setting:formats-2=on"], ["executor"], old];
         var gate = new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
 
@@ -97,7 +98,9 @@ public sealed class PartitionEntriesSpec
     // Consecutive executions differ in as many fields as possible.
     private static JobEvent[] ExecutionEvents(int i)
     {
-        var (job, at, outcome) = (JobId.Of($"j{i}"), Noon.AddMilliseconds(i), i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded);
+        var job = JobId.Of($"j{i}");
+var at = Noon.AddMilliseconds(i);
+var outcome = i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded;
         var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 5), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
         return
         [

@@ -44,7 +44,8 @@ public sealed class DkronMembersSpec : DkronSpec
     [Fact]
     public async Task Lists_members_with_stable_ids()
     {
-        var (first, second) = (await GetAsync("/v1/members?_end=10&_order=ASC&_sort=id&_start=0"), await GetAsync("/v1/members"));
+        var first = await GetAsync("/v1/members?_end=10&_order=ASC&_sort=id&_start=0");
+var second = await GetAsync("/v1/members");
 
         Assert.Equal("2", first.Headers.GetValues("X-Total-Count").Single());
         Assert.Equal(first.Text, second.Text);

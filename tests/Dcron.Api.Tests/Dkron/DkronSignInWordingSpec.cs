@@ -71,7 +71,8 @@ public sealed class DkronSignInWordingSpec
     [InlineData("server", "a person's certificate must have the extended key usage clientAuth, and not serverAuth as that of a node has")]
     public async Task Keeps_the_released_message_for_an_invalid_client_certificate(string how, string released)
     {
-        var (people, now) = (new CompanyCertificateAuthority(), TimeProvider.System.GetUtcNow());
+        var people = new CompanyCertificateAuthority();
+var now = TimeProvider.System.GetUtcNow();
         using var certificate = (how == "foreign" ? new CompanyCertificateAuthority() : people).Issue("CN=eve", days: how == "expired" ? -1 : 1, allowServerAuth: how == "server");
         var settings = new ClientCertificateSettings([.. Pem.ReadCertificates(people.Chain)], [], Roles);
         var http = new DefaultHttpContext { Connection = { ClientCertificate = certificate } };

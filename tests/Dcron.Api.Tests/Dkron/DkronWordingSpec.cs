@@ -177,7 +177,8 @@ public sealed class DkronWordingSpec : DkronSpec
     public async Task Keeps_the_released_message_for_label_scope_and_restriction_errors(string request, string? members, string released)
     {
         await using var host = await StartHostWithTokenAsync(Role.Editor, Team);
-        var (theirs, ours) = (StoreNativeJob("theirs"), JobId.Of("ours"));
+        var theirs = StoreNativeJob("theirs");
+var ours = JobId.Of("ours");
         host.Client.SetJob(theirs);
         foreach (var name in Enumerable.Range(0, 200).Select(i => JobId.Of($"ours-{i}")).Append(ours))
             host.Client.SetJob(theirs with
@@ -209,7 +210,8 @@ public sealed class DkronWordingSpec : DkronSpec
 
     private async Task<string> CallAsync(ApiHost host, string request, string? members = null, string? bearer = null)
     {
-        var (method, path) = (HttpMethod.Parse(request.Split(' ')[0]), request.Split(' ')[1]);
+        var method = HttpMethod.Parse(request.Split(' ')[0]);
+var path = request.Split(' ')[1];
         var body = members is null ? null : ApiHost.Json(Encoding.UTF8.GetBytes(BuildJobJson(members)));
         return (await host.SendAsync(method, path, body, sent => sent.Headers.TryAddWithoutValidation("X-Dkron-Token", bearer ?? token.Text))).Text;
     }

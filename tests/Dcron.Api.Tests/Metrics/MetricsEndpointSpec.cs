@@ -40,7 +40,8 @@ public sealed class MetricsEndpointSpec
     [Fact]
     public async Task The_first_scrape_reports_a_job_without_an_eligible_node_as_unhealthy()
     {
-        var (client, name) = (new FakeClient(), JobId.Of("stranded"));
+        var client = new FakeClient();
+var name = JobId.Of("stranded");
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() };
         client.SetJob(new JobView(job, 1, FakeClient.Now, FakeClient.Now, null, FakeClient.Now, [], [], []));
         client.Nodes = [new("a", "", ["api"], job.Target.Tags, "up", 0, 0, 0, TimeSpan.Zero)];

@@ -80,7 +80,8 @@ public sealed class RecordedApiSpec : ApiSpec
 
     private async Task ReplayAsync(string file)
     {
-        var (actual, options) = (new List<string>(), new List<string>());
+        var actual = new List<string>();
+var options = new List<string>();
         foreach (var line in ReadRecording(file).Where(line => !line.StartsWith('<')))
         {
             actual.Add(line);

@@ -12,7 +12,8 @@ public sealed class AccessSettingsSpec
     [InlineData("anonymous", true, false, 1)]
     public void A_certificate_enables_authentication_and_disabling_it_causes_a_warning(string mode, bool secured, bool required, int warningCount)
     {
-        var (settings, warnings) = (new Settings(), new List<string>());
+        var settings = new Settings();
+var warnings = new List<string>();
         settings.Set("dcron.auth.mode", mode, "the test");
 
         Assert.Equal((required, warningCount), (AccessSettingsReader.Read(new SettingsReader(settings), secured, warnings).Required, warnings.Count));

@@ -47,7 +47,8 @@ public sealed class GuardedClientSpec : IDisposable
     public async Task Hides_runs_of_a_previous_job_with_the_same_name_but_not_backfills(int startedAfterDays, bool seen)
     {
         StoreJob("backup", "web");
-        var (id, started) = (ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10)), FakeClient.Now.AddDays(startedAfterDays));
+        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now.AddDays(-10));
+var started = FakeClient.Now.AddDays(startedAfterDays);
         var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Ended, started, started, null);
         unguarded.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
 

@@ -12,7 +12,8 @@ public sealed class MaskingSpec
     [Fact]
     public void Masks_the_default_of_an_input_whose_name_suggests_a_secret()
     {
-        var (name, work) = (JobId.Of("load"), new HttpWork { Url = "https://example.org" });
+        var name = JobId.Of("load");
+var work = new HttpWork { Url = "https://example.org" };
         var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work, Inputs = [input] };
 
@@ -25,7 +26,8 @@ public sealed class MaskingSpec
     [InlineData("executor http: 'ftp://me:SECRET@x' is not an absolute http or https address")]
     public void Hides_credentials_in_the_reason_of_a_job_that_an_earlier_release_stored(string reason)
     {
-        var (name, work) = (JobId.Of("load"), new ForeignWork { Executor = "http", Reason = reason });
+        var name = JobId.Of("load");
+var work = new ForeignWork { Executor = "http", Reason = reason };
         work = work with { Config = work.Config.Add("method", "GET") };
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
 
@@ -35,7 +37,8 @@ public sealed class MaskingSpec
     [Fact]
     public void Accepts_the_mask_as_a_literal_value_only_without_authentication()
     {
-        var (name, work) = (JobId.Of("stars"), new HttpWork { Url = "https://example.org", Body = "***" });
+        var name = JobId.Of("stars");
+var work = new HttpWork { Url = "https://example.org", Body = "***" };
         var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
 
         Assert.Null(Masking.WhyNotSavable(Caller.Anonymous, job, stored: null));

@@ -19,7 +19,8 @@ public sealed class SkipEventsSpec
     [InlineData(false)]
     public async Task Skips_of_a_previous_job_with_the_same_name_are_hidden(bool withCreation)
     {
-        var (client, created) = (new FakeClient(), FakeClient.Now);
+        var client = new FakeClient();
+var created = FakeClient.Now;
         var job = new JobDefinition { Name = Shop, Schedule = ScheduleParser.Parse("0 12 * * *", null, Shop), Work = new ShellWork { Command = "true" } };
         await client.SendAsync(new JobCommand.Put(job), TestContext.Current.CancellationToken);
         Update[] own =

@@ -30,7 +30,8 @@ public sealed class ChannelsSpec : IDisposable
     {
         await PostAsync("type = webhook, secret = hush, headers = [\"Authorization: Bearer x\"]");
 
-        var (alert, headers) = (JsonNode.Parse(Body)!["alerts"]![0]!, receiver.Headers);
+        var alert = JsonNode.Parse(Body)!["alerts"]![0]!;
+var headers = receiver.Headers;
         Assert.Equal(["failed", "load", "exit code 3", Output, Link], "kind job cause output link".Split(' ').Select(name => $"{alert[name]}"));
         var signature = HMACSHA256.HashData("hush"u8, Encoding.UTF8.GetBytes($"{headers["X-Dcron-Timestamp"]}.{Body}"));
         Assert.Equal("sha256=" + Convert.ToHexStringLower(signature), headers["X-Dcron-Signature"]);

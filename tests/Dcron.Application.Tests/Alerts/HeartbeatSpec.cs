@@ -16,7 +16,9 @@ public sealed class HeartbeatSpec
     {
         using var server = new ScriptedServer().ServeHttp(_ => ("200 OK", ""));
         using var loading = new TestConfigLoader().WithConfig("single.conf").Set($"dcron.alerts.heartbeat.url=http://127.0.0.1:{server.Port}/");
-        var (settings, clock, probe) = (loading.Load().Alerts, new FakeTimeProvider(), new FakeOutageProbe());
+        var settings = loading.Load().Alerts;
+var clock = new FakeTimeProvider();
+var probe = new FakeOutageProbe();
         using var http = new HttpSender(TimeProvider.System);
         await using var services = new ServiceCollection().AddSingleton<IOutageProbe>(probe).BuildServiceProvider();
         using var heartbeat = new Heartbeat(new(settings), http, services, clock, NullLogger<Heartbeat>.Instance);

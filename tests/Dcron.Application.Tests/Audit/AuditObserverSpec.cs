@@ -10,7 +10,8 @@ public sealed class AuditObserverSpec
     [Fact]
     public async Task Allows_only_recovery_actions_while_the_audit_log_is_unavailable()
     {
-        var (client, audit) = (new FakeClient(), new FakeAudit { IsDown = true });
+        var client = new FakeClient();
+var audit = new FakeAudit { IsDown = true };
         using var access = new CallerContext(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
 
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => PerformAsync("node.drain"));

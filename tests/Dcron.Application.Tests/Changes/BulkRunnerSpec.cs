@@ -9,7 +9,8 @@ public sealed class BulkRunnerSpec
     [InlineData(256)]
     public async Task Starts_steps_in_order_within_the_concurrency_limit(int atATime)
     {
-        var (answer, begun) = (new TaskCompletionSource(), new List<int>());
+        var answer = new TaskCompletionSource();
+var begun = new List<int>();
 
         var running = BulkRunner.RunAsync(1000, atATime, step =>
         {
@@ -28,7 +29,9 @@ public sealed class BulkRunnerSpec
     [InlineData(1 << 20, 32)]
     public async Task Sends_full_batches_and_buffers_at_most_one_batch_ahead(int bytes, int wave)
     {
-        var (waves, answer, sent) = (new BulkRunner(), new TaskCompletionSource(), 0);
+        var waves = new BulkRunner();
+var answer = new TaskCompletionSource();
+var sent = 0;
         for (var read = 1; read < 2 * wave; read++)
         {
             await waves.AddAsync(PutAsync, bytes);

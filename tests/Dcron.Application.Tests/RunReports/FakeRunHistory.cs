@@ -88,7 +88,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     /// <summary>Declares a text input with an empty default, and gives the value to all runs of the job so far.</summary>
     public FakeRunHistory WithInput(string name, string input, string value)
     {
-        var (id, declared) = (JobId.Of(name), new JobInput(input, InputKind.Text) { Default = "" });
+        var id = JobId.Of(name);
+var declared = new JobInput(input, InputKind.Text) { Default = "" };
         var request = new RunRequest(false, RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(declared.Variable, value) });
         jobs[id] = jobs[id] with { Definition = jobs[id].Definition with { Inputs = [declared] } };
         for (var i = 0; i < runs.Count; i++)
@@ -100,7 +101,8 @@ public class FakeRunHistory : DispatchProxy, IJobProjection, ILogger<RerunQueue>
     public FakeRunHistory FinishExecution(ExecutionId id, Outcome outcome, Trigger trigger = Trigger.Backfill, string? inPlaceOf = null)
     {
         var at = Clock.GetUtcNow();
-        var (result, request) = (new AttemptResult(outcome, 1, "", at, at), RunRequest.None with { InPlaceOf = inPlaceOf });
+        var result = new AttemptResult(outcome, 1, "", at, at);
+var request = RunRequest.None with { InPlaceOf = inPlaceOf };
         runs.RemoveAll(run => run.Id == id);
         runs.Add(new(id, [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { Request = request }]));
         jobs[id.Job] = jobs[id.Job] with { Last = [new LastOutcome(id, outcome, "", at), .. jobs[id.Job].Last.Take(JobState.MaxLastOutcomes - 1)] };

@@ -9,7 +9,8 @@ public sealed class LeftoversSpec
     public async Task Kills_a_shim_and_its_command_but_nothing_of_another_run()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Processes are found in /proc.");
-        var (cancel, folder) = (TestContext.Current.CancellationToken, $"/{Guid.NewGuid()}");
+        var cancel = TestContext.Current.CancellationToken;
+var folder = $"/{Guid.NewGuid()}";
         using var own = await StartShimAsync(folder, cancel);
         using var other = await StartShimAsync($"{folder}-other", cancel);
 

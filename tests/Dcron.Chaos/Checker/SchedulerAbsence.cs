@@ -14,10 +14,13 @@ internal sealed record SchedulerAbsence(TimeSpan Total, TimeSpan Longest, TimeSp
 
     public static SchedulerAbsence Measure(Evidence evidence, IReadOnlyCollection<string> schedulers)
     {
-        var (total, longest, whileOneCould) = (TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero);
+        var total = TimeSpan.Zero;
+var longest = TimeSpan.Zero;
+var whileOneCould = TimeSpan.Zero;
         if (evidence.Terms.Count == 0) return new SchedulerAbsence(total, longest, whileOneCould);
         var disablingFaults = evidence.Faults.Where(f => DisablingFaultKinds.Contains(f.Kind)).ToList();
-        var (length, able) = (TimeSpan.Zero, TimeSpan.Zero);
+        var length = TimeSpan.Zero;
+var able = TimeSpan.Zero;
         var next = 0;
         for (var at = evidence.Terms[0].At; at <= evidence.End; at += Step)
         {
@@ -25,13 +28,16 @@ internal sealed record SchedulerAbsence(TimeSpan Total, TimeSpan Longest, TimeSp
             var term = evidence.Terms[next - 1];
             if (IsHealthy(term.Node, at, since: term.At))
             {
-                (length, able) = (TimeSpan.Zero, TimeSpan.Zero);
+                length = TimeSpan.Zero;
+able = TimeSpan.Zero;
                 continue;
             }
 
-            (total, length) = (total + Step, length + Step);
+            total = total + Step;
+length = length + Step;
             able = schedulers.Any(s => IsHealthy(s, at, at)) ? able + Step : TimeSpan.Zero;
-            (longest, whileOneCould) = (Max(longest, length), Max(whileOneCould, able));
+            longest = Max(longest, length);
+whileOneCould = Max(whileOneCould, able);
         }
 
         return new SchedulerAbsence(total, longest, whileOneCould);

@@ -73,7 +73,8 @@ internal sealed class Survival(EvidenceIndex file)
             ? lost + TimingSlack
             : (file.FindEndTime(start) ?? record?.FinishedAt ?? evidence.End) + ResultDeliveryTime;
         var times = launches[start.Node];
-        var (until, longest) = (start.ProcessCreatedAt, TimeSpan.Zero);
+        var until = start.ProcessCreatedAt;
+var longest = TimeSpan.Zero;
         for (var i = times.BinarySearch(start.ProcessCreatedAt) + 1; until < over; i++)
         {
             var next = i < times.Count ? times[i] : new[] { over, evidence.End }.Max();

@@ -46,7 +46,8 @@ internal sealed class FailoverRun(FailoverOptions options, Action<string> say) :
         await site.StartAsync(api.Http, stop);
 
         var ledger = new Ledger(Path.Combine(OutputDirectory, "ledger"));
-        var (lasting, edited) = (FailoverJobs.CreatePermanentJobs(options.Jobs), FailoverJobs.CreateEditedJobs(1));
+        var lasting = FailoverJobs.CreatePermanentJobs(options.Jobs);
+var edited = FailoverJobs.CreateEditedJobs(1);
         foreach (var job in lasting.Concat(edited)) await PutAsync(job, ledger, stop);
         var strikes = options.SelectedFaults.Where(s => s.Kind != FailoverFaultKind.Cut || site.Network.Faults.Contains("cut")).ToList();
         load = new MachineLoad();
@@ -76,7 +77,8 @@ internal sealed class FailoverRun(FailoverOptions options, Action<string> say) :
         var (victims, term) = await ChooseTargetsAsync(strike, stop);
         var collector = new Collector(api!);
         var armed = await collector.GetArmedAsync();
-        var (edited, fresh) = (FailoverJobs.CreateEditedJobs(number + 1), FailoverJobs.CreateTemporaryJobs(number));
+        var edited = FailoverJobs.CreateEditedJobs(number + 1);
+var fresh = FailoverJobs.CreateTemporaryJobs(number);
         foreach (var job in fresh) await PutAsync(job, ledger, stop);
         var made = TimeProvider.System.GetUtcNow();
 

@@ -19,7 +19,8 @@ internal sealed class MachineLoad
     public (double All, double Others) GetAverageCores()
     {
         var seconds = TimeProvider.System.GetElapsedTime(since).TotalSeconds;
-        var (all, mine) = (ReadTotalCpuSeconds() - busy, ReadOwnCpuSeconds() - own);
+        var all = ReadTotalCpuSeconds() - busy;
+var mine = ReadOwnCpuSeconds() - own;
         return (all / seconds, Math.Max(0, all - mine) / seconds);
     }
 
@@ -35,7 +36,8 @@ internal sealed class MachineLoad
     {
         var processes = Directory.EnumerateDirectories("/proc").Select(d => int.TryParse(Path.GetFileName(d), out var id) ? ReadProcessStat(id) : null).OfType<ProcessStat>().ToList();
         var children = processes.ToLookup(p => p.Parent);
-        var (sum, open) = (0.0, new Stack<int>([Environment.ProcessId]));
+        var sum = 0.0;
+var open = new Stack<int>([Environment.ProcessId]);
         while (open.TryPop(out var id))
         {
             sum += processes.Find(p => p.Id == id)?.Ticks ?? 0;

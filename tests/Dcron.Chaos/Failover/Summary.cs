@@ -54,7 +54,8 @@ internal sealed record Summary(FailoverFault Strike, IReadOnlyList<RoundResult> 
     /// <summary>Summarizes the outcomes of the due times in one line.</summary>
     public string FormatCounts()
     {
-        var (due, ran) = (Rounds.Sum(r => r.Round.Due.Count), Rounds.Sum(r => r.Round.Due.Count - r.Missing.Count - r.Skipped.Count - r.Lost.Count(l => !l.Started)));
+        var due = Rounds.Sum(r => r.Round.Due.Count);
+var ran = Rounds.Sum(r => r.Round.Due.Count - r.Missing.Count - r.Skipped.Count - r.Lost.Count(l => !l.Started));
         return $"{due} due times: {ran} ran, {Rounds.Sum(r => r.StartedTwice.Count)} of them twice; {Rounds.Sum(r => r.Missing.Count)} without a trace; "
             + $"{Rounds.Sum(r => r.Lost.Count)} recorded as Lost, {Rounds.Sum(r => r.Lost.Count(l => l.Started))} of which ran; {Rounds.Sum(r => r.Skipped.Count)} skipped";
     }

@@ -91,7 +91,9 @@ internal sealed class JobFaultRun(FaultContext arena, string kind, string node, 
     // Polls until the checker can reach a verdict either way, or the run ends.
     private async Task ProbeAsync(Expectation expectation, Func<Task<bool>> isMet)
     {
-        var (from, calmSince, met) = (Now, Now, false);
+        var from = Now;
+var calmSince = Now;
+var met = false;
         try
         {
             while (!(met = await isMet()) && !stop.IsCancellationRequested && Now - calmSince <= IsolationRules.Recovery + IsolationRules.Limit + PollInterval)

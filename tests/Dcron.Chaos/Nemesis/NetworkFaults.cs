@@ -16,7 +16,8 @@ internal static class NetworkFaults
     public static Task CutHalfAsync(FaultContext arena, Random random, CancellationToken stop)
     {
         var mixed = arena.Machines.OrderBy(_ => random.Next()).ToList();
-        var (left, right) = (mixed[..(mixed.Count / 2)], mixed[(mixed.Count / 2)..]);
+        var left = mixed[..(mixed.Count / 2)];
+var right = mixed[(mixed.Count / 2)..];
         return CutAsync(arena, random, stop, "half", $"{JoinNames(left)} from {JoinNames(right)}", GetPairsInBothDirections(left, right), 40);
     }
 
@@ -30,7 +31,8 @@ internal static class NetworkFaults
 
     public static async Task DropPacketsAsync(FaultContext arena, Random random, CancellationToken stop)
     {
-        var (machine, percent) = (Pick(arena.Machines, random), random.Next(5, 41));
+        var machine = Pick(arena.Machines, random);
+var percent = random.Next(5, 41);
         using var span = arena.BeginFault("lose", $"{percent} % to {machine.Name}");
         await using var undo = await arena.Network.DropPacketsAsync(machine, percent);
         await Faults.WaitRandomAsync(random, 5, 30, stop);

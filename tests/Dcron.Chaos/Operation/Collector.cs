@@ -13,7 +13,8 @@ internal sealed class Collector(ApiClient api)
     /// <summary>Returns all job names, and each unfinished execution as its ID followed by the states of its attempts.</summary>
     public async Task<(IReadOnlySet<string> Names, IReadOnlyList<string> Open)> GetJobsAsync()
     {
-        var (names, open) = (new HashSet<string>(), new List<string>());
+        var names = new HashSet<string>();
+var open = new List<string>();
         foreach (var job in await ReadAllPagesAsync("api/jobs"))
         {
             names.Add(job.GetProperty("name").GetString()!);
@@ -90,7 +91,8 @@ internal sealed class Collector(ApiClient api)
             if (answer is null) break;
             foreach (var item in answer.Value.GetProperty("items").EnumerateArray())
             {
-                var (due, suffix) = (item.GetProperty("due").GetDateTimeOffset(), item.GetProperty("suffix").GetString()!);
+                var due = item.GetProperty("due").GetDateTimeOffset();
+var suffix = item.GetProperty("suffix").GetString()!;
                 all[(due, suffix)] = new AccountedDue(job, due, item.GetProperty("outcome").GetString()!, item.GetProperty("reason").GetString()!, suffix);
             }
         }

@@ -15,7 +15,11 @@ internal sealed class NamespaceNetwork : INetwork
     private readonly SemaphoreSlim rulesLock = new(1);
     private readonly bool hasNetem;
 
-    private NamespaceNetwork(HashSet<string> faults, bool hasNetem) => (Faults, this.hasNetem) = (faults, hasNetem);
+    private NamespaceNetwork(HashSet<string> faults, bool hasNetem) 
+{
+Faults = faults;
+this.hasNetem = hasNetem;
+}
 
     public IReadOnlySet<string> Faults { get; }
 
@@ -58,7 +62,9 @@ internal sealed class NamespaceNetwork : INetwork
 
     public async Task<Machine> AddMachineAsync(string machine)
     {
-        var (space, link, address) = ($"{name}-{machine}", $"{name}{machine}", $"{subnet}.{machines.Count + 1}");
+        var space = $"{name}-{machine}";
+var link = $"{name}{machine}";
+var address = $"{subnet}.{machines.Count + 1}";
         await Tool.RunAsync($"ip netns add {space}");
         await Tool.RunAsync($"ip link add {link} type veth peer name eth0 netns {space}");
         await Tool.RunAsync($"ip link set {link} master {name}b");

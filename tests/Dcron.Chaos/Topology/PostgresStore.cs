@@ -11,7 +11,10 @@ internal sealed class PostgresStore : IStore
 
     private PostgresStore(INetwork network, Machine machine, string folder, string binaries, string logs, EventLog events)
     {
-        (this.network, this.machine, this.folder, this.binaries) = (network, machine, folder, binaries);
+        this.network = network;
+this.machine = machine;
+this.folder = folder;
+this.binaries = binaries;
         string[] command =
         [
             .. GetRunAsPostgresPrefix(), Path.Combine(binaries, "postgres"), "-D", DataDirectory, "-h", machine.Address, "-k", "", "-c", "max_connections=200", "-c", "synchronous_commit=on",

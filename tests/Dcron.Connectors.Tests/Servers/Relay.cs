@@ -41,7 +41,8 @@ internal sealed class Relay : IAsyncDisposable
         using var server = new TcpClient();
         await server.ConnectAsync(address, disconnect.Token);
         _ = server.GetStream().CopyToAsync(client, disconnect.Token);
-        var (buffer, sent) = (new byte[8192], "");
+        var buffer = new byte[8192];
+var sent = "";
         while (await client.ReadAsync(buffer, disconnect.Token) is > 0 and var count)
         {
             sent += Encoding.Latin1.GetString(buffer, 0, count);

@@ -47,7 +47,8 @@ public sealed class TokenRulesSpec
     public void A_token_expires_with_the_login_or_certificate_that_created_it()
     {
         var login = Execute(new TokenCommand.Begin(Ada, "login", "hash", TokenUse.Cli)).Tokens[0];
-        var (child, end) = (CreateToken(login.Caller, "child").Tokens[0], now.AddDays(1));
+        var child = CreateToken(login.Caller, "child").Tokens[0];
+var end = now.AddDays(1);
 
         Assert.Equal((login.Id, login.ExpiresAt), (child.Parent, child.ExpiresAt));
         Assert.Equal(end, CreateToken(Ada with { Kind = CallerKind.Certificate, ExpiresAt = end }, "other").Tokens[0].ExpiresAt);
@@ -56,8 +57,10 @@ public sealed class TokenRulesSpec
     [Fact]
     public void A_token_cannot_end_its_parent_siblings_or_the_session_of_its_creator()
     {
-        var (session, parent) = (BeginSession(Ada), CreateToken(Ada, "parent").Tokens[0]);
-        var (child, sibling) = (CreateToken(parent.Caller, "child").Tokens[0], CreateToken(parent.Caller, "sibling").Tokens[0]);
+        var session = BeginSession(Ada);
+var parent = CreateToken(Ada, "parent").Tokens[0];
+        var child = CreateToken(parent.Caller, "child").Tokens[0];
+var sibling = CreateToken(parent.Caller, "sibling").Tokens[0];
 
         for (var i = 0; i <= TokenRules.MaxPerCaller; i++) BeginSession(child.Caller);
         foreach (var other in new[] { session, parent, sibling }) Execute(new TokenCommand.Revoke(child.Caller, other.Id));

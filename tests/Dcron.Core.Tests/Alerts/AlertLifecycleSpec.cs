@@ -49,7 +49,8 @@ public sealed class AlertLifecycleSpec
     public void A_failing_job_fires_again_when_it_returns_from_the_trash(string runs, bool fires)
     {
         var story = new AlertStory(Channel("c")).Play(runs);
-        (var job, story.Job) = (story.Job!, null);
+        var job = story.Job!;
+story.Job = null;
         var before = story.Play(".").Messages.Count;
 
         story.Job = job with { CreatedAt = story.Now };
@@ -61,7 +62,8 @@ public sealed class AlertLifecycleSpec
     public void The_recovery_of_a_marked_run_says_who_marked_it_and_why()
     {
         var story = new AlertStory(Channel("c")).Play("F");
-        var (failed, reason) = (story.Job!.Last[0], StoredReason.Mark("ada", "loaded manually"));
+        var failed = story.Job!.Last[0];
+var reason = StoredReason.Mark("ada", "loaded manually");
         story.Job = story.Job with { Last = [new(failed.Execution with { Suffix = "s1" }, Outcome.Succeeded, reason, story.Now.AddSeconds(1)), failed] };
 
         var recovery = Assert.Single(story.Play(".").Messages[1].Alerts);

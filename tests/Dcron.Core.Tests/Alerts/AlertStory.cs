@@ -67,7 +67,8 @@ internal sealed class AlertStory(params AlertChannel[] channels)
     public void Store(AlertEntry entry)
     {
         State.Apply(entry);
-        (var whole, State) = (State.Snapshot, new AlertState("test"));
+        var whole = State.Snapshot;
+State = new AlertState("test");
         State.Apply(whole);
     }
 

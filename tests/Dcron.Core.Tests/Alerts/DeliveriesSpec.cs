@@ -172,7 +172,8 @@ public sealed class DeliveriesSpec
     public void Resolves_a_job_only_when_no_alert_routed_to_the_channel_is_firing(bool getsFailures, string expected)
     {
         channel = DefaultChannel with { Kinds = getsFailures ? [] : [AlertKind.Late] };
-        var (failed, late) = (Failed("a"), Failed("a") with { Kind = AlertKind.Late });
+        var failed = Failed("a");
+var late = Failed("a") with { Kind = AlertKind.Late };
         (Alert News, ImmutableArray<Alert> Open)[] steps = [(late, [late]), (failed, [late, failed]), (RecoveryFrom(late), [failed]), (RecoveryFrom(failed), [])];
         foreach (var (news, open) in steps)
         {
@@ -186,7 +187,8 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Honours_the_Retry_After_of_the_receiver()
     {
-        (receiptState, retryAfter) = (DeliveryState.Sending, TimeSpan.FromSeconds(30));
+        receiptState = DeliveryState.Sending;
+retryAfter = TimeSpan.FromSeconds(30);
         Raise(Failed("a"));
         RunUntilSecond(60);
 
@@ -199,7 +201,8 @@ public sealed class DeliveriesSpec
     public void Retries_only_the_deferred_recipient_unless_it_accepted_a_newer_update(bool recovers)
     {
         channel = DefaultChannel with { To = ["ok@example.org", "slow@example.org"] };
-        (deferredRecipients, refusedRecipient) = (["slow@example.org"], "slow@example.org");
+        deferredRecipients = ["slow@example.org"];
+refusedRecipient = "slow@example.org";
         Raise(Failed("a"));
         RunUntilSecond(20);
         deferredRecipients = [];
@@ -235,7 +238,9 @@ public sealed class DeliveriesSpec
     public void Alerts_for_a_node_that_stays_down_unless_it_was_drained()
     {
         var incidents = new ClusterIncidents();
-        var (a, b, c) = (Node("a"), Node("b"), Node("c"));
+        var a = Node("a");
+var b = Node("b");
+var c = Node("c");
         NodeView[][] views = [[a, b, c], [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }], [b], [b], [b], [a, b]];
         foreach (var view in views)
         {
@@ -271,7 +276,8 @@ public sealed class DeliveriesSpec
         while (second < last)
         {
             second++;
-            (var whole, alertState) = (alertState.Snapshot, new AlertState("test"));
+            var whole = alertState.Snapshot;
+alertState = new AlertState("test");
             alertState.Apply(whole);
             alertState.Apply(Routing.EnqueueDueDigests(alertState, Policy, Now));
             alertState.Apply(NotificationQueue.Revise(alertState, Policy, new HashSet<string>(), Now));

@@ -206,7 +206,8 @@ public sealed class JobIncidentsSpec
     [InlineData(null, "overdue")]
     public void After_an_edit_only_a_run_that_was_due_can_be_overdue(Outcome? outcome, string kinds)
     {
-        var (due, deadline) = (Noon.AddHours(14), Noon.AddHours(17));
+        var due = Noon.AddHours(14);
+var deadline = Noon.AddHours(17);
         var job = JobWithSla("0 3 * * *", DoneBySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
         if (outcome is { } ended) job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
 
@@ -244,7 +245,8 @@ public sealed class JobIncidentsSpec
     [Fact]
     public void A_paused_job_is_never_overdue_and_removing_the_SLA_closes_its_alert()
     {
-        var (job, deadline) = (JobWithSla("0 2 * * *", DoneBySix), Noon.AddHours(17));
+        var job = JobWithSla("0 2 * * *", DoneBySix);
+var deadline = Noon.AddHours(17);
         Assert.Null(ExpectationRules.FindRequiredDueTime(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));
 
         Evaluate(job with { RequiredDueTime = Noon.AddHours(14) }, deadline);

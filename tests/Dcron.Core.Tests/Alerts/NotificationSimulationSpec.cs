@@ -127,7 +127,8 @@ public sealed class NotificationSimulationSpec
 
     private void FailOver()
     {
-        (var whole, state) = (state.Snapshot, new AlertState("test"));
+        var whole = state.Snapshot;
+state = new AlertState("test");
         state.Apply(whole);
     }
 }

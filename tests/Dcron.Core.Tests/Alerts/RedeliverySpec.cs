@@ -95,7 +95,8 @@ public sealed class RedeliverySpec
     {
         for (var end = now.AddSeconds(seconds); now < end; now = now.AddSeconds(1))
         {
-            (var whole, state) = (state.Snapshot, new AlertState("test"));
+            var whole = state.Snapshot;
+state = new AlertState("test");
             Store(whole).Store(Reminders.EnqueueDue(state, Policy, now)).Store(NotificationQueue.Revise(state, Policy, NoneInFlight, now));
             foreach (var tried in Dispatch.StartDueDeliveries(state, Policy, NoneInFlight, now).Deliveries)
             {

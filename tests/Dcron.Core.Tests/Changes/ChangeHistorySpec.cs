@@ -29,7 +29,8 @@ public sealed class ChangeHistorySpec
     [Fact]
     public void The_latest_change_is_the_newest_own_change_not_fully_undone()
     {
-        var (first, second) = (Update("first", Ada), Update("second", Ada, steps: 2));
+        var first = Update("first", Ada);
+var second = Update("second", Ada, steps: 2);
         Apply(first, second, Update("theirs", Bob));
 
         Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[0].Id] });

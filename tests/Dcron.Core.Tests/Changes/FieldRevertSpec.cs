@@ -90,7 +90,9 @@ public sealed class FieldRevertSpec
     [Fact]
     public void Recorded_steps_and_conflicts_contain_no_unrelated_values()
     {
-        var (first, second, third) = (Secret("one"), Secret("two"), Secret("three"));
+        var first = Secret("one");
+var second = Secret("two");
+var third = Secret("three");
 
         Assert.DoesNotContain("hush", Put(null, first)[0].Data + Put(first, first with { Priority = 1 })[0].Data);
         Assert.Equal("a later edit of work.environment.KEY is kept", SingleChangedItem(Put(first, second)).Revert(third).Conflict);
@@ -101,7 +103,8 @@ public sealed class FieldRevertSpec
     [Fact]
     public void Revert_reports_a_conflict_for_a_job_edited_recreated_or_deleted_since()
     {
-        var (job, other) = (Job(""), Job("'priority': 1"));
+        var job = Job("");
+var other = Job("'priority': 1");
 
         Assert.Equal(new Reversal(null, "it was edited later, so it is not deleted; undo that edit first"), SingleChangedItem(Put(null, job)).Revert(other));
         Assert.Equal(new Reversal(null, "another job with this name now exists"), SingleChangedItem(Delete(job)).Revert(other));
@@ -115,7 +118,8 @@ public sealed class FieldRevertSpec
     [InlineData(JobChange.None, 2, null)]
     public void The_revision_in_the_reply_reveals_a_concurrent_edit(JobChange change, long revision, StepAction? recorded)
     {
-        var (read, put) = (View(Job("")), new JobCommand.Put(Job("'priority': 1")));
+        var read = View(Job(""));
+var put = new JobCommand.Put(Job("'priority': 1"));
 
         var steps = RecordedStep.GetActualSteps(put, read, RecordedStep.PredictSteps(put, read), new JobReply.Accepted(change, revision, []));
 

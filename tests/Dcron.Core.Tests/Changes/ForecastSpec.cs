@@ -58,7 +58,8 @@ public sealed class ForecastSpec
         var first = Job("first", "@hourly", "'labels': {'team': 'x'}");
         var present = ClusterWith(first, Job("second", "after first"), Job("third", "after second"), Job("apart", "@daily", "'ignoreBlackouts': true"));
         var today = new CalendarDefinition { Name = CalendarId.Of("freeze"), Dates = [new(2026, 11, 24)], Blackout = Blackout.AllJobs };
-        var (pause, all) = (Proposal.Pause([first], "", "", null), Proposal.PauseAll(null, "", "", null));
+        var pause = Proposal.Pause([first], "", "", null);
+var all = Proposal.PauseAll(null, "", "", null);
 
         Assert.Equal("Dropped 72/3", SummarizeForecast(present, Proposal.Delete([first])));
         Assert.Equal("Dropped 6/3", SummarizeForecast(present, Proposal.Pause([first], "", "", Now.AddHours(2))));

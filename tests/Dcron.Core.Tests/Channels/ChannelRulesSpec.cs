@@ -26,7 +26,8 @@ public sealed class ChannelRulesSpec
     [InlineData(Mail, "type=email", null, "smtp.password smtp.user")]
     public void An_omitted_credential_is_kept_only_for_the_same_destination(string stored, string given, string? merged, string refused)
     {
-        var (channel, problems) = (EncryptedChannel(stored), new List<Problem>());
+        var channel = EncryptedChannel(stored);
+var problems = new List<Problem>();
 
         var values = ChannelRules.Merge(channel, ChannelKey.Open(channel, [Key]), Values(given), problems);
 

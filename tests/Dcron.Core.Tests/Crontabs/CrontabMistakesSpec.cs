@@ -18,7 +18,8 @@ public sealed class CrontabMistakesSpec
     public void Watch_check_and_import_give_the_same_warning_and_keep_the_line(string text, string warning)
     {
         text += "\n";
-        var (spool, container) = (new EditedCrontab().Read(text), new EditedCrontab(EditedCrontab.Standalone).Read(text));
+        var spool = new EditedCrontab().Read(text);
+var container = new EditedCrontab(EditedCrontab.Standalone).Read(text);
         var imported = CrontabReader.Read(text, new CrontabOptions(System: false));
 
         var note = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false));

@@ -68,7 +68,8 @@ public sealed class WatchedIdentitySpec
         var other = new EditedCrontab(EditedCrontab.AliceFile with { Node = "web2", Path = "/srv/alice" });
         other.Read($"{Once}H 0~23 * * * a old\n");
 
-        var (here, there) = (crontab.Job($"{Once}H 0~23 * * * a%one"), other.Job($"A=1\n{Once}H\t0~23 * * *  a%two"));
+        var here = crontab.Job($"{Once}H 0~23 * * * a%one");
+var there = other.Job($"A=1\n{Once}H\t0~23 * * *  a%two");
 
         Assert.Equal((here.Name, here.Crontab!.Digest), (there.Name, there.Crontab!.Digest));
         Assert.Equal(here.Schedule.Next(DateTimeOffset.UnixEpoch), there.Schedule.Next(DateTimeOffset.UnixEpoch));

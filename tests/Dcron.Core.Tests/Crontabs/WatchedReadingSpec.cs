@@ -195,7 +195,8 @@ public sealed class WatchedReadingSpec
             "H 0~5 * * * root bash -c 'x'", "CRON_TZ=Asia/Tokyo", "HOME='/a'", "@every 2w from 2027-01-08 root x", "0 0 31 2 * root x", "@daily root x",
         ];
         const string noise = " \t\r\0\u001b\u0085*/-,~#%\\\"'=|@0Hé";
-        var (random, jobs) = (new Random(28), 0);
+        var random = new Random(28);
+var jobs = 0;
         EditedCrontab[] files = [crontab, new(EditedCrontab.SystemFile with { Pam = true }), new(EditedCrontab.Standalone)];
         for (var round = 0; round < 1000; round++)
         {

@@ -51,7 +51,8 @@ public sealed class WatchedTimesSpec
 
         string TimesOn(int month, int day)
         {
-            var (start, times) = (new DateTimeOffset(2027, month, day, 0, 0, 0, TimeSpan.Zero), new List<string>());
+            var start = new DateTimeOffset(2027, month, day, 0, 0, 0, TimeSpan.Zero);
+var times = new List<string>();
             for (var due = schedule.Next(start.AddSeconds(-1)); due < start.AddHours(3); due = schedule.Next(due.Value))
                 times.Add(due.Value.ToString("HH:mm", CultureInfo.InvariantCulture));
             return string.Join(' ', times);
@@ -64,7 +65,11 @@ public sealed class WatchedTimesSpec
         var random = new Random(28);
         for (var round = 0; round < 1000; round++)
         {
-            var (minute, hour, day, month, weekday) = (Field(0, 59), Field(0, 23), Field(1, 31), Field(1, 12), Field(0, 7));
+            var minute = Field(0, 59);
+var hour = Field(0, 23);
+var day = Field(1, 31);
+var month = Field(1, 12);
+var weekday = Field(0, 7);
             var text = $"{minute.Text} {hour.Text} {day.Text} {month.Text} {weekday.Text}";
             var after = new DateTimeOffset(2027, 1, 1, 0, 0, 0, TimeSpan.Zero).AddMinutes(random.Next(500_000));
             var dates = Enumerable.Range(0, 400).Select(days => (after - after.TimeOfDay).AddDays(days)).ToList();
@@ -84,10 +89,13 @@ public sealed class WatchedTimesSpec
 
         (string Text, SortedSet<int> Values) Field(int low, int high)
         {
-            var (items, values) = (new List<string>(), new SortedSet<int>());
+            var items = new List<string>();
+var values = new SortedSet<int>();
             for (var count = random.Next(1, 4); count > 0; count--)
             {
-                var (a, b, n) = (random.Next(low, high + 1), random.Next(low, high + 1), random.Next(1, high + 4));
+                var a = random.Next(low, high + 1);
+var b = random.Next(low, high + 1);
+var n = random.Next(1, high + 4);
                 (string, int, int, int)[] forms =
                     [("*", low, high, 1), ($"*/{n}", low, high, n), ($"{a}", a, a, 1), ($"{a}-{b}", a, b, 1), ($"{a}-{b}/{n}", a, b, n)];
                 var (item, first, last, step) = forms[random.Next(forms.Length)];

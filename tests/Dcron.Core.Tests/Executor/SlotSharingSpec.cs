@@ -97,7 +97,9 @@ public sealed class SlotSharingSpec
     [Fact]
     public void Explains_why_a_job_is_waiting_for_a_slot()
     {
-        var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Shared));
+        var full = new SlotsStory(Default);
+var job = new SlotsStory(Default);
+var host = new SlotsStory(Shared);
         for (var i = 0; i <= 200; i++) full.ArmAndStart($"j{i}", 1);
         job.ArmAndStart("j200", 200);
         for (var i = 0; i <= 200; i++) host.ArmAndStart($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
@@ -148,10 +150,12 @@ public sealed class SlotSharingSpec
         var random = new Random(seed);
         var isConfigured = seed % 2 == 0;
         var story = new SlotsStory(Capacity());
-        var (armed, disarmed) = (new List<ArmedAttempt>(), new HashSet<AttemptId>());
+        var armed = new List<ArmedAttempt>();
+var disarmed = new HashSet<AttemptId>();
         for (var step = 0; step < 300; step++)
         {
-            var (before, requestsBefore) = (story.Running.Count - story.Ledger.RequestSlotsInUse, story.Ledger.RequestSlotsInUse);
+            var before = story.Running.Count - story.Ledger.RequestSlotsInUse;
+var requestsBefore = story.Ledger.RequestSlotsInUse;
             var job = $"j{random.Next(8)}";
             switch (random.Next(12))
             {
@@ -165,7 +169,8 @@ public sealed class SlotSharingSpec
             }
 
             story.StartDueAttempts();
-            var (capacity, requests) = (story.Ledger.Capacity, isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork));
+            var capacity = story.Ledger.Capacity;
+var requests = isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork);
             Assert.True(story.Running.Count - requests <= Math.Max(before, capacity.Limit), $"seed {seed}: over the limit");
             Assert.True(requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0), $"seed {seed}: over the limit of requests");
             Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.ArmedCount == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");

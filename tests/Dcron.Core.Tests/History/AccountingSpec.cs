@@ -70,7 +70,8 @@ public sealed class AccountingSpec
     [Fact]
     public void A_rerun_due_time_shows_its_latest_outcome()
     {
-        var (failed, again) = (Recorded(1, "n1/1 Failed"), Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill));
+        var failed = Recorded(1, "n1/1 Failed");
+var again = Attempt(Id(1, "m1"), "n1/1 Succeeded", Trigger.Backfill);
         var later = new RecordedExecution(again.Id.Execution, [again with { Result = again.Result with { FinishedAt = Noon.AddMinutes(9) } }]);
 
         Assert.Equal(["12:01 Succeeded n1 "], Format(GetEntries(Job(), Range([failed, later]), 0, 1, now: 60)));

@@ -58,7 +58,8 @@ public sealed class CooldownViewsSpec
     [Fact]
     public void Reports_and_backfills_do_not_count_cooldown_skips_as_missed()
     {
-        var (recorded, now) = (Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]), Noon.AddHours(1));
+        var recorded = Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]);
+var now = Noon.AddHours(1);
 
         var entries = Accounting.BuildEntries(Job(), recorded, Noon, Noon.AddMinutes(3), now);
 

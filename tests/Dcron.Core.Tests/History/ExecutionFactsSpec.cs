@@ -48,7 +48,8 @@ public sealed class ExecutionFactsSpec
             var random = new Random(seed);
             var attempts = RandomAttempts(random);
             var last = Outcomes.FromAttempts(attempts);
-            var (reported, recorded) = (new HashSet<int>(), new HashSet<int>());
+            var reported = new HashSet<int>();
+var recorded = new HashSet<int>();
             var forgotten = false;
             while (!forgotten)
             {

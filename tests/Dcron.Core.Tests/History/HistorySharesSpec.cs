@@ -52,7 +52,8 @@ public sealed class HistorySharesSpec
     [Fact]
     public void A_plan_from_groups_keeps_nearly_as_much_as_one_from_a_million_single_entries()
     {
-        var (single, grouped) = (Runs(1_000_000, output: 300), new HistoryEntryGroups());
+        var single = Runs(1_000_000, output: 300);
+var grouped = new HistoryEntryGroups();
         foreach (var entry in single) grouped.Add(entry);
 
         Assert.InRange(grouped.Groups.Count, 100, 250);

@@ -107,7 +107,9 @@ public sealed class WatchedViewsSpec
     [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
     public void Results_uploaded_after_an_outage_alert_only_on_the_last_one(string outcomes, bool isUpload, string expected)
     {
-        var (all, raised, watch) = (outcomes.Split(' '), new List<Alert>(), (Watch?)null);
+        var all = outcomes.Split(' ');
+var raised = new List<Alert>();
+var watch = (Watch?)null;
         var reconnected = Now.AddHours(all.Length).AddMinutes(30);
         var job = new JobAlertFacts(WatchedJob("a").Definition, isUpload ? reconnected : Now, Now, []);
         foreach (var (i, outcome) in all.Index())

@@ -20,7 +20,8 @@ internal sealed class MembershipStory
 
     public MembershipStory(ListedNode self, params ImmutableArray<string> seeds)
     {
-        (this.self, now) = (self, startTime);
+        this.self = self;
+now = startTime;
         Coordinator = new MembershipCoordinator(self, Name, seeds, () => $"id{++lastId}");
     }
 

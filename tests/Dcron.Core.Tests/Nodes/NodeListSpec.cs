@@ -11,7 +11,8 @@ public sealed class NodeListSpec
     public void The_index_matches_a_linear_scan_after_every_change() => Gen.Select(Gen.Int[0, 9], Gen.Int[-4, 8]).Array[40].Seeded().Sample(
         changes =>
         {
-            var (indexed, plain) = (new NodeList(), new SortedDictionary<string, NodeInfo>(StringComparer.Ordinal));
+            var indexed = new NodeList();
+var plain = new SortedDictionary<string, NodeInfo>(StringComparer.Ordinal);
             foreach (var (step, (number, tags)) in changes.Index())
             {
                 var name = $"n{number}";

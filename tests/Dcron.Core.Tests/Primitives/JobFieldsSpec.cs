@@ -71,7 +71,8 @@ public sealed class JobFieldsSpec
     [Fact]
     public void A_new_field_affects_the_fast_path_and_format_only_when_set()
     {
-        var (unset, set) = (EverySecond with { Work = new NewWork() }, EverySecond with { Work = new NewWork { IsNew = true } });
+        var unset = EverySecond with { Work = new NewWork() };
+var set = EverySecond with { Work = new NewWork { IsNew = true } };
 
         Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.FindFormat3Feature(unset)));
         Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.FindFormat3Feature(set)));

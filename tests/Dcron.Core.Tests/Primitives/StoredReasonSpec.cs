@@ -73,7 +73,8 @@ public sealed class StoredReasonSpec
     [Fact]
     public void Applies_every_template_and_keeps_its_values() => Assert.All(StoredReason.Templates, template =>
     {
-        var (stored, shown) = (FillPlaceholders(template.Stored), FillPlaceholders(template.Display));
+        var stored = FillPlaceholders(template.Stored);
+var shown = FillPlaceholders(template.Display);
 
         Assert.Equal(shown, StoredReason.Display(stored));
         Assert.Equal(shown, StoredReason.Display(shown));

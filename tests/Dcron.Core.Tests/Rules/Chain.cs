@@ -130,7 +130,8 @@ internal sealed class Chain
     {
         while (jobs.Values.FirstOrDefault(j => !j.ParentOutbox.Undelivered.IsEmpty) is { } parent)
         {
-            var (outbox, name) = (parent.ParentOutbox, parent.Name);
+            var outbox = parent.ParentOutbox;
+var name = parent.Name;
             foreach (var dependent in outbox.Undelivered.SelectMany(u => u.Dependents).Distinct())
             {
                 ApplyRule(dependent, d => Joins.ApplyParentResults(d, name, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Dependents.Contains(dependent))));

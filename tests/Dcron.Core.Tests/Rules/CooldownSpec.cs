@@ -123,7 +123,8 @@ public sealed class CooldownSpec
     public void Runs_a_backfill_without_gaps_and_counts_from_its_end()
     {
         var story = AfterFirstRun(CooldownJob);
-        var (first, second) = (Story.Noon.AddSeconds(-120), Story.Noon.AddSeconds(-60));
+        var first = Story.Noon.AddSeconds(-120);
+var second = Story.Noon.AddSeconds(-60);
 
         story.Send(new JobCommand.Backfill(CooldownJob.Name, "b1", story.Job.Revision, first, second, [first, second], MaxParallel: 1));
         story.At(80).Finish(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);

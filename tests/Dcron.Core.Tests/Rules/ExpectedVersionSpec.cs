@@ -14,7 +14,8 @@ public sealed class ExpectedVersionSpec
     {
         var story = Story.Create(EveryTen);
         story.At(1).Put(OtherWork);
-        var (before, present) = (story.Events.Count, JobVersion.FromState(story.Job));
+        var before = story.Events.Count;
+var present = JobVersion.FromState(story.Job);
         var first = present with { Revision = 1 };
         var earlier = present with { CreatedAt = present.CreatedAt.AddDays(-1) };
 

@@ -115,7 +115,8 @@ public sealed class JitterPerNodeSpec
     [Fact]
     public void Gives_each_node_the_whole_misfire_threshold()
     {
-        var (job, due) = (Staggered with { Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip } }, Story.Noon);
+        var job = Staggered with { Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip } };
+var due = Story.Noon;
 
         Assert.Equal(due.AddMinutes(21), Misfires.LatestStart(job, due, startAt: due.AddMinutes(20)));
     }

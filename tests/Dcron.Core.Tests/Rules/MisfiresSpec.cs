@@ -128,7 +128,8 @@ public sealed class MisfiresSpec
     private static void AssertEachDueTimeResolvedOnce(Story story, double after, double through)
     {
         var planned = story.Planned.Select(p => p.Execution.Due).ToList();
-        var (once, skips) = (planned.ToHashSet(), story.Skips.ToList());
+        var once = planned.ToHashSet();
+var skips = story.Skips.ToList();
         Assert.Equal(once.Count, planned.Count);
         foreach (var due in DueTimes.Between(story.Job.Definition, Story.Noon.AddSeconds(after), Story.Noon.AddSeconds(through)))
         {

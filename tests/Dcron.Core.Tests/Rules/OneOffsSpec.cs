@@ -53,7 +53,8 @@ public sealed class OneOffsSpec
 
     private static JobView StoredJob(string schedule, int savedAt, int? ranAt, string suffix = "")
     {
-        var (job, saved) = (Story.Definition(schedule), Story.Noon.AddSeconds(savedAt));
+        var job = Story.Definition(schedule);
+var saved = Story.Noon.AddSeconds(savedAt);
         var view = new JobView(job, 1, saved, saved, null, Later, [], [], []);
         return ranAt is { } seconds
             ? view with { Last = [new LastOutcome(new ExecutionId(job.Name, Story.Noon.AddSeconds(seconds), suffix), Outcome.Succeeded, "", Later)] }

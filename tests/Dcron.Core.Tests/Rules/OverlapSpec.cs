@@ -155,7 +155,8 @@ public sealed class OverlapSpec
         foreach (var overlap in Enum.GetValues<OverlapPolicy>())
         {
             var retry = new RetryPolicy(5, TimeSpan.FromSeconds(7), 3, TimeSpan.FromHours(1)) { Jitter = 1 };
-            var (failing, plain) = (Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap, Retry = retry }), Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap }));
+            var failing = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap, Retry = retry });
+var plain = Story.OnThreeNodes(EveryTenSeconds with { Overlap = overlap });
             for (var t = 0; t < 200; t++)
             {
                 foreach (var attempt in failing.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed && a.StartAt <= failing.Now).ToList())

@@ -246,8 +246,10 @@ public sealed class PausesSpec
                     case 0: story.SetPauseRules(CreateRules(PausePoolRule)); break;
                     case 1: story.SetPauseRules(CreateRules(PauseAllRule, PausePoolRule)); break;
                     case 2: story.SetPauseRules(PauseRules.None); break;
-                    case 3: (own, until) = (true, null); story.Send(new JobCommand.Pause(JobName, "x")); break;
-                    case 4: (own, until) = (true, story.Now.AddSeconds(5)); story.Send(new JobCommand.Pause(JobName, "y") { Until = until }); break;
+                    case 3: own = true;
+until = null; story.Send(new JobCommand.Pause(JobName, "x")); break;
+                    case 4: own = true;
+until = story.Now.AddSeconds(5); story.Send(new JobCommand.Pause(JobName, "y") { Until = until }); break;
                     case 5: if (story.Send(new JobCommand.Resume(JobName)) is JobReply.Accepted) own = false; break;
                     default: story.Put(Labelled with { Description = $"{seconds}" }); break;
                 }

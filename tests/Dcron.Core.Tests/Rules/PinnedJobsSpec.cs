@@ -17,7 +17,9 @@ public sealed class PinnedJobsSpec
     public void Names_the_jobs_that_no_other_working_node_can_run()
     {
         JobView[] jobs = [Job("anywhere"), Job("ssd", "disk=ssd"), Job("eu", "dc=eu"), Job("nowhere", "gpu=a100")];
-        var (own, other, drained) = (Node("n1", "disk=ssd", "dc=eu"), Node("n2", "dc=eu"), Node("n3", "disk=ssd") with { Drain = new Drain("n3", "", "", Noon) });
+        var own = Node("n1", "disk=ssd", "dc=eu");
+var other = Node("n2", "dc=eu");
+var drained = Node("n3", "disk=ssd") with { Drain = new Drain("n3", "", "", Noon) };
 
         Assert.Equal(["ssd"], PinnedToFirstNode(own, other, drained));
         Assert.Equal(["anywhere", "eu", "ssd"], PinnedToFirstNode(own, drained, other with { Status = "unreachable" }));

@@ -90,7 +90,8 @@ public sealed class RunawaySpec
                 Retry = RetryPolicy.None with { Attempts = 3, Delay = TimeSpan.Zero },
             };
             story.Put(job);
-            var (seconds, runs) = (0, 0);
+            var seconds = 0;
+var runs = 0;
             foreach (var (what, wait) in steps)
             {
                 story.At(seconds += what == 0 ? wait * 100 : wait);

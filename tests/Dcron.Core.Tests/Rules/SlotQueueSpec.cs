@@ -128,7 +128,8 @@ public sealed class SlotQueueSpec
     public void Grants_nothing_until_every_partition_has_reported_its_running_attempts()
     {
         var queue = new SlotQueue(new SlotLimits(1, []), 2);
-        var (zero, one) = (JobNameInPartition(0), JobNameInPartition(1));
+        var zero = JobNameInPartition(0);
+var one = JobNameInPartition(1);
         queue.ResetPartition(0);
         queue.ApplyReport(0, 0, [WaitingJob(zero, 0, 0)]);
         Assert.Empty(queue.GrantNext(Noon));

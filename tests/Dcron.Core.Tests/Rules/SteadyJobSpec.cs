@@ -16,13 +16,15 @@ public sealed class SteadyJobSpec
     [Fact]
     public void The_fast_path_matches_the_general_rules()
     {
-        var (steady, declined) = (0, 0);
+        var steady = 0;
+var declined = 0;
         for (var seed = 0; seed < 100; seed++)
         {
             var random = new Random(seed);
             var twins = new DifferentialRunner(CreateRandomStory(random));
             for (var step = 0; step < 60; step++) twins.Step(random);
-            (steady, declined) = (steady + twins.SteadyEvents, declined + twins.FallbackCount);
+            steady = steady + twins.SteadyEvents;
+declined = declined + twins.FallbackCount;
         }
 
         Assert.True(steady > 2000 && declined > 50, $"Too little was tried: {steady} events of steady jobs, and {declined} times that the rules took over.");

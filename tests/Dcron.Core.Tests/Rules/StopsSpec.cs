@@ -17,7 +17,8 @@ public sealed class StopsSpec
     [MemberData(nameof(Policies))]
     public void An_attempt_interrupted_by_a_shutdown_is_handled_like_a_crash(OnLost onLost, int attempts)
     {
-        var (crashed, stopped) = (CreateRunningStory(onLost, attempts, Story.Node("b", 2)), CreateRunningStory(onLost, attempts, Story.Node("b", 2)));
+        var crashed = CreateRunningStory(onLost, attempts, Story.Node("b", 2));
+var stopped = CreateRunningStory(onLost, attempts, Story.Node("b", 2));
         crashed.At(70).RemoveNode("a");
         stopped.DrainNode("a");
         stopped.At(70).FinishWith(stopped.FirstAttempt(60), new AttemptResult(Outcome.Lost, 143, CutOff.FormatReason("a"), stopped.Now, stopped.Now));

@@ -25,7 +25,8 @@ public sealed class BulkAccountingSpec
     public void Bulk_counts_match_counts_from_the_full_history(int seed)
     {
         random = new Random(seed);
-        var (model, tally) = (new RunReportTally(Question, Now), new RunReportTally(Question, Now));
+        var model = new RunReportTally(Question, Now);
+var tally = new RunReportTally(Question, Now);
         var bulk = new BulkAccounting(tally, Window, Now, isLive: true);
         var counted = 0;
         for (var number = 0; number < 600; number++)
@@ -70,7 +71,8 @@ public sealed class BulkAccountingSpec
     [InlineData(10, true, false)]
     public void Counts_a_job_that_was_just_trimmed_if_its_view_has_every_outcome_of_the_last_minute(int interval, bool isLive, bool isCounted)
     {
-        var (definition, created) = (Define("a", $"*/{interval} * * * * *"), Now.AddDays(-1));
+        var definition = Define("a", $"*/{interval} * * * * *");
+var created = Now.AddDays(-1);
         var ids = DueTimes.Between(definition, Window.After, Window.Through).Reverse().Select(due => ExecutionId.Scheduled(definition.Name, due)).ToList();
         var last = ids.Take(JobState.MaxLastOutcomes).Select(id => new LastOutcome(id, Outcome.Succeeded, "", id.Due));
         var job = new JobView(definition, 1, created, created, null, Now, [], [], [.. last]);
@@ -83,7 +85,8 @@ public sealed class BulkAccountingSpec
     [Fact]
     public void A_summary_omits_the_jobs_that_exceed_its_memory_bound()
     {
-        var (builder, due) = (new SummaryBuilder(Window.After, Window.Through, maxOthers: 2), Window.Through.ToUnixTimeSeconds());
+        var builder = new SummaryBuilder(Window.After, Window.Through, maxOthers: 2);
+var due = Window.Through.ToUnixTimeSeconds();
         builder.RecordOther("a", due);
         builder.RecordOther("b", due);
         builder.RecordOther("b", due - 1);
@@ -104,7 +107,8 @@ public sealed class BulkAccountingSpec
 
     private JobSummary Summarize(JobView job, RecordedRange recorded, DateTimeOffset after, DateTimeOffset through)
     {
-        var (builder, name) = (new SummaryBuilder(after, through), job.Definition.Name);
+        var builder = new SummaryBuilder(after, through);
+var name = job.Definition.Name;
         var executions = recorded.Executions.Where(e => e.Id.Due > after && e.Id.Due <= through).ToArray();
         if (random.Next(2) == 0) random.Shuffle(executions);
         foreach (var (id, outcome) in executions.SelectMany(e => e.Attempts).Select(a => (a.Id.Execution, a.Result.Outcome)))
@@ -131,7 +135,9 @@ public sealed class BulkAccountingSpec
         var pause = random.Next(8) == 0 ? new Pause(Now.AddMinutes(-5), "") : null;
         var cursor = pause?.At ?? PickRandom(Now, Now, Now, Now.AddMinutes(-2));
         var trimmed = PickRandom<DateTimeOffset?>(null, null, Now.AddMinutes(-random.Next(70)), Now.AddSeconds(-random.Next(120)));
-        var (ended, skips, open) = (new List<RecordedExecution>(), new List<SkipRecord>(), ImmutableArray.CreateBuilder<ExecutionView>());
+        var ended = new List<RecordedExecution>();
+var skips = new List<SkipRecord>();
+var open = ImmutableArray.CreateBuilder<ExecutionView>();
         var rarity = PickRandom(12, 60, 1_000);
         foreach (var due in DueTimes.Between(job, Instants.Later(created, Window.After), Instants.Earlier(cursor, Window.Through)))
         {

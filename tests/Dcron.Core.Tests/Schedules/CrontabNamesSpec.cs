@@ -26,7 +26,8 @@ public sealed class CrontabNamesSpec
     public void A_shell_wrapper_is_named_after_its_command_unless_already_imported(string command, string slug, string formerSlug)
     {
         // The hash is that of release 0.2.0.
-        var (twice, hash) = ($"@daily {command}\n@daily {command}\n", $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}");
+        var twice = $"@daily {command}\n@daily {command}\n";
+var hash = $"{StableHash.Compute($"@daily\n\n{command}") >> 32:x8}";
 
         Assert.Equal([$"{slug}-{hash}", $"{slug}-{hash}-2"], Names(twice));
         Assert.Equal([$"{formerSlug}-{hash}", $"{formerSlug}-{hash}-2"], Names(twice, new CrontabOptions { JobExists = _ => true }));

@@ -73,7 +73,8 @@ public sealed class ScheduleWordsSpec
     [Fact]
     public void The_description_names_exactly_the_due_weekdays()
     {
-        var (day, step) = (Gen.Int[0, 7], Gen.Int[1, 7]);
+        var day = Gen.Int[0, 7];
+var step = Gen.Int[1, 7];
         var field = Gen.OneOf(
             day.Select(n => $"{n}"), Gen.Select(day, day, (a, b) => $"{a}-{b}"), step.Select(n => $"*/{n}"), Gen.Select(day, step, (a, n) => $"{a}/{n}"),
             Gen.Select(day, day, step, (a, b, n) => $"{a}-{b}/{n}"), Gen.Select(day, day, (a, b) => $"{a},{b}"));

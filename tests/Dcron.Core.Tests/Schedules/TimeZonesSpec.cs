@@ -25,7 +25,8 @@ public sealed class TimeZonesSpec
     public void The_bundled_rules_match_the_system_rules(string id)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "compares with the IANA zones of the system");
-        var (carried, system) = (TimeZones.BundledOffsetsOf(id)!, TimeZones.SystemOffsetsOf(id)!);
+        var carried = TimeZones.BundledOffsetsOf(id)!;
+var system = TimeZones.SystemOffsetsOf(id)!;
         for (var hour = 0; hour < 10 * 366 * 24; hour++)
         {
             var at = StartTicks + (hour * TimeSpan.TicksPerHour);

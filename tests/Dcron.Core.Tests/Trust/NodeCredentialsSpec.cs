@@ -44,7 +44,8 @@ public sealed class NodeCredentialsSpec
     [Fact]
     public void Trusts_only_known_nodes_during_a_CA_rotation()
     {
-        var (rolling, unlisted) = (Cluster with { WantsAuthority = true }, Issue(ClusterCa, "new", "scheduler"));
+        var rolling = Cluster with { WantsAuthority = true };
+var unlisted = Issue(ClusterCa, "new", "scheduler");
         var promoted = ClusterCa.Issue(Worker.PublicKey, new NodeIdentity("c1", KnownWorker.Name, ["scheduler"]), [], Now, CertificateAuthority.Lifetime);
 
         Assert.Null(Refusal(Cluster, unlisted));

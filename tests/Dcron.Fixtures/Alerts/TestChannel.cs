@@ -19,7 +19,9 @@ internal sealed class TestChannel : IDisposable
     {
         using var loading = new TestConfigLoader().WithConfig("single.conf");
         foreach (var (i, text) in files.Index()) loading.WithFile($"{i}.conf", text);
-        (settings, http, tokens) = (loading.Load().Alerts, new HttpSender(Clock), new OAuthTokens(Clock));
+        settings = loading.Load().Alerts;
+http = new HttpSender(Clock);
+tokens = new OAuthTokens(Clock);
     }
 
     public FakeTimeProvider Clock { get; } = new(FakeClient.Now);

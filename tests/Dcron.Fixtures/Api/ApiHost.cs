@@ -14,7 +14,8 @@ internal sealed class ApiHost : IAsyncDisposable
 
     private ApiHost(ApiServer server, FakeClient client)
     {
-        (this.server, Client) = (server, client);
+        this.server = server;
+Client = client;
         Http = new HttpClient { BaseAddress = server.Address, Timeout = TimeSpan.FromSeconds(90) };
     }
 

@@ -35,7 +35,8 @@ internal sealed class ApiServer : IAsyncDisposable
 
     private ApiServer(ApiSettings? settings, string[] origins)
     {
-        (this.settings, this.origins) = (settings, origins);
+        this.settings = settings;
+this.origins = origins;
         var builder = WebApplication.CreateSlimBuilder();
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Logging.ClearProviders();

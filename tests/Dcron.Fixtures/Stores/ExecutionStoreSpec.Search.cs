@@ -161,7 +161,8 @@ public abstract partial class ExecutionStoreSpec
     {
         var manual = Attempt(Noon) with { Id = new AttemptId(new ExecutionId(Backup, Noon, "m4f1d09ab"), "n1", 1) };
         await WriteAsync(Attempt(Noon, outcome: Outcome.Failed), manual, Attempt(Noon, OtherJob, outcome: Outcome.Failed), Attempt(Noon, OtherJob, number: 2), Attempt(Noon.AddSeconds(1)));
-        var (all, one) = (new ReadChart(Noon, Noon.AddMinutes(1), TimeSpan.FromMinutes(1), null), ExecutionId.Scheduled(Backup, Noon));
+        var all = new ReadChart(Noon, Noon.AddMinutes(1), TimeSpan.FromMinutes(1), null);
+var one = ExecutionId.Scheduled(Backup, Noon);
 
         Assert.Equal("Succeeded 3, Failed 1", await CountAsync(all));
         Assert.Equal("Succeeded 1", await CountAsync(all with { Except = [one, manual.Id.Execution, one with { Job = OtherJob }] }));

@@ -42,7 +42,8 @@ public abstract partial class ExecutionStoreSpec : IAsyncLifetime
     [Fact]
     public async Task Deleted_output_stays_deleted_when_its_record_arrives_again()
     {
-        var (other, all) = (Attempt(Noon, JobId.Of("other")), Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray());
+        var other = Attempt(Noon, JobId.Of("other"));
+var all = Enumerable.Range(0, 30).Select(i => Attempt(Noon.AddMinutes(i), output: "hunter2")).ToArray();
         await WriteAsync([other, .. all]);
 
         var one = await OutputDeletion.StepAsync(store, new(Backup, all[0].Id.Execution, null), Cancel);

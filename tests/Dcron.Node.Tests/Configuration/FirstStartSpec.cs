@@ -79,7 +79,8 @@ public sealed class FirstStartSpec : IDisposable
     [InlineData("api", 2)]
     public async Task Loads_only_if_the_node_certificate_may_create_jobs(string role, int loaded)
     {
-        var (clock, folder) = (TimeProvider.System, Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName);
+        var clock = TimeProvider.System;
+var folder = Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName;
         var authority = CertificateAuthority.Create("test", clock.GetUtcNow());
         using var key = CertificateAuthority.NewKey();
         using var own = authority.Issue(new PublicKey(key), new NodeIdentity("c1", "web", [role]), [], clock.GetUtcNow(), CertificateAuthority.Lifetime);

@@ -125,7 +125,8 @@ public sealed class ReloadSpec : IDisposable
     {
         BuildHost();
         Reload(InitialSettings + "\ndcron.limits.cluster = \"password=SECRET\"");
-        var (actors, host) = (new ReloadedSettings(), BuildHost());
+        var actors = new ReloadedSettings();
+var host = BuildHost();
         var built = host.Value;
 
         ReloadHosting.Apply(built, built, actors);
@@ -180,7 +181,8 @@ public sealed class ReloadSpec : IDisposable
     [Fact]
     public void Passes_only_changed_settings_to_the_actors()
     {
-        var (actors, host) = (new ReloadedSettings(), BuildHost());
+        var actors = new ReloadedSettings();
+var host = BuildHost();
 
         Reload(InitialSettings + "\ndcron.log.level = debug");
         ReloadHosting.Apply(started, host.Value, actors);

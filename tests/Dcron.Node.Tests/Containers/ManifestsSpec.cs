@@ -36,7 +36,8 @@ public sealed class ManifestsSpec
 
         async Task<NodeConfig> CheckAsync(V1PodTemplateSpec pod, string name)
         {
-            var (config, container) = (await deployment.CreatePodContainer(pod, name).LoadAsync(), pod.Spec.Containers[0]);
+            var config = await deployment.CreatePodContainer(pod, name).LoadAsync();
+var container = pod.Spec.Containers[0];
             CheckNode(config, pod.Spec.TerminationGracePeriodSeconds!.Value);
             (string, int)[] opened = [("https", config.Http.Port), ("remoting", config.RemotingPort), ("probes", config.Hocon.GetInt("dcron.probes.port"))];
             Assert.Equal(config.HasRole("api") ? opened : opened[1..], container.Ports.Select(port => (port.Name, port.ContainerPort)));
@@ -48,7 +49,8 @@ public sealed class ManifestsSpec
     [Fact]
     public void Services_select_scheduler_pods_and_executors_may_only_list_pods()
     {
-        var (binding, role) = (All<V1RoleBinding>().Single(), All<V1Role>().Single());
+        var binding = All<V1RoleBinding>().Single();
+var role = All<V1Role>().Single();
 
         Assert.All(All<V1Service>(), service => Assert.Equal(Scheduler.Metadata.Labels, service.Spec.Selector));
         Assert.Equal((role.Name(), Executor.Spec.ServiceAccountName), (binding.RoleRef.Name, binding.Subjects.Single().Name));
@@ -73,7 +75,8 @@ public sealed class ManifestsSpec
 
         async Task<NodeConfig> CheckAsync(string name)
         {
-            var (config, service) = (await deployment.CreateComposeContainer(name).LoadAsync(), Compose["services"][name]);
+            var config = await deployment.CreateComposeContainer(name).LoadAsync();
+var service = Compose["services"][name];
             CheckNode(config, long.Parse($"{service["stop_grace_period"]}".TrimEnd('s')));
             Assert.Contains($":{config.Hocon.GetInt("dcron.probes.port")}/health/ready", $"{service["healthcheck"]["test"]}");
             return config;

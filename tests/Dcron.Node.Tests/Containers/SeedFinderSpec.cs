@@ -13,7 +13,8 @@ public sealed class SeedFinderSpec
         // A 0.1.0 scheduler node closes link connections, so a member joins it by its pod address.
         using var listener = new TcpListener(IPAddress.Loopback, FreePorts.Next());
         listener.Start();
-        var (old, starting) = ($"{listener.LocalEndpoint}", $"127.0.0.1:{FreePorts.Next()}");
+        var old = $"{listener.LocalEndpoint}";
+var starting = $"127.0.0.1:{FreePorts.Next()}";
         using var loading = new TestConfigLoader();
         var config = loading.Load();
         var finder = new SeedFinder(

@@ -20,7 +20,8 @@ public sealed class AkkaLogLevelSpec
     public async Task Debug_events_reach_the_logger_only_while_the_level_is_debug()
     {
         using var loading = new TestConfigLoader().WithConfig("single.conf");
-        var (config, sink) = (new Reloadable<NodeConfig>(loading.Load()), new Sink());
+        var config = new Reloadable<NodeConfig>(loading.Load());
+var sink = new Sink();
         await using var log = new LoggerConfiguration().MinimumLevel.Debug().WriteTo.Sink(sink).CreateLogger();
         var builder = Host.CreateEmptyApplicationBuilder(null);
         builder.Services.AddSingleton(config).AddAkka("levels", (akka, services) => akka.WithNodeLog(log, services));

@@ -42,7 +42,8 @@ public sealed class StoreOutageLogSpec
     [Fact]
     public void A_long_outage_is_reported_every_minute_with_a_count()
     {
-        var (outages, start) = (new StoreOutageLog(), new DateTime(2026, 3, 2, 12, 0, 0, DateTimeKind.Utc));
+        var outages = new StoreOutageLog();
+var start = new DateTime(2026, 3, 2, 12, 0, 0, DateTimeKind.Utc);
 
         var lines = Enumerable.Range(0, 90).Select(second => outages.Summarize(Refused, start.AddSeconds(second))).OfType<string>().ToList();
 

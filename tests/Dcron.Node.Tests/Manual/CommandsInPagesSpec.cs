@@ -59,7 +59,8 @@ public sealed partial class CommandsInPagesSpec
         var place = 0;
         while (place < words.Length && command.Subcommands.FirstOrDefault(each => each.Name == words[place]) is { } next)
         {
-            (command, place) = (next, place + 1);
+            command = next;
+place = place + 1;
             options.AddRange(next.Options);
         }
 

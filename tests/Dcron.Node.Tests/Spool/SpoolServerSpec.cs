@@ -36,7 +36,8 @@ public sealed class SpoolServerSpec : IDisposable
     [Fact]
     public void Like_cronie_admits_only_root_until_a_rule_file_exists()
     {
-        var (spool, user) = (new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false }, currentUser with { Name = "ada" });
+        var spool = new SpoolFolder(clock, folder, rules: folder) { AllowsAllByDefault = false };
+var user = currentUser with { Name = "ada" };
         Assert.Equal(SpoolCode.NotAllowed, spool.Perform(user, new(SpoolCode.Check)).Code);
 
         File.WriteAllText(Path.Combine(folder, "cron.deny"), "");

@@ -136,7 +136,8 @@ public sealed class InitSpec : IAsyncDisposable
     public void Does_not_share_a_loopback_store_address_with_other_machines(string host, string setting, bool isShared)
     {
         using var loading = new TestConfigLoader();
-        var (own, key) = (loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load(), setting.Split('=')[0]);
+        var own = loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load();
+var key = setting.Split('=')[0];
 
         var shared = SharedSettings.For(new TrustedNode("b", "key", ["scheduler"], "", ""), own, new ClusterTrust("c1", 1, "", []));
 

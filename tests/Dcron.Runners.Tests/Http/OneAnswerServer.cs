@@ -18,7 +18,8 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     public OneAnswerServer(Func<Request, Stream, Task> answer, SslServerAuthenticationOptions? tls = null)
     {
-        (this.answer, this.tls) = (answer, tls);
+        this.answer = answer;
+this.tls = tls;
         listener.Start();
         accepting = AcceptAsync();
     }

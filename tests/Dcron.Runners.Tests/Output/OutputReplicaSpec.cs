@@ -12,7 +12,8 @@ public sealed class OutputReplicaSpec
         {
             var random = new Random(seed);
             var capacity = random.GetItems([0, 1, 2, 3, 7, 16, 41, 600], 1)[0];
-            var (original, replica) = (new OutputBuffer(capacity), new OutputBuffer(capacity));
+            var original = new OutputBuffer(capacity);
+var replica = new OutputBuffer(capacity);
             var sent = 0L;
             for (var step = 0; step < 20; step++)
             {
@@ -20,7 +21,10 @@ public sealed class OutputReplicaSpec
                 original.Append(text);
                 if (random.Next(3) > 0) continue;
                 // A restarted node begins with an empty replica.
-                if (random.Next(5) == 0) (replica, sent) = (new OutputBuffer(capacity), 0);
+                if (random.Next(5) == 0) {
+replica = new OutputBuffer(capacity);
+sent = 0;
+}
 
                 var pieces = original.GetChunksSince(sent);
                 foreach (var (offset, bytes) in pieces)

@@ -99,7 +99,8 @@ public sealed class AllowanceSpec : IDisposable
     [InlineData("users = [daemon]", "users does not allow the node's own account")]
     public async Task Writes_no_output_file_that_a_rule_denies(string rule, string refusal)
     {
-        var (rules, run) = (node.CreateRules("allow." + rule), WithOutputFile());
+        var rules = node.CreateRules("allow." + rule);
+var run = WithOutputFile();
 
         Assert.StartsWith(Refused + refusal, (await node.RunAsync(rules, run)).Reason, StringComparison.Ordinal);
         await CopyAsync(run, rules);
@@ -109,7 +110,8 @@ public sealed class AllowanceSpec : IDisposable
     [Fact]
     public async Task Writes_no_output_through_a_link()
     {
-        var (other, run) = (node.Write("logs/other", "as it was"), WithOutputFile());
+        var other = node.Write("logs/other", "as it was");
+var run = WithOutputFile();
         var link = File.CreateSymbolicLink(Path.Combine(node.Data, "logs", run.Attempt.Id.ToString().Replace('/', '.') + ".log"), other);
         run.Output.Append("output");
 

@@ -45,7 +45,8 @@ public sealed class InheritedVariablesSpec
     public void A_job_inherits_by_the_current_rules_and_nothing_from_an_earlier_job()
     {
         var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
-        var (first, second) = (ParseRules("executor.inherit-environment = [A]").Inherited, ParseRules("executor.inherit-environment = [B]").Inherited);
+        var first = ParseRules("executor.inherit-environment = [A]").Inherited;
+var second = ParseRules("executor.inherit-environment = [B]").Inherited;
 
         node.Copy(first)["OF_A_JOB"] = "secret";
 

@@ -19,7 +19,8 @@ public sealed class JobFilesSpec : IDisposable
     [Theory, MemberData(nameof(EachField))]
     public async Task Rejects_anything_but_a_small_regular_file(string field)
     {
-        var (pipe, large) = (Path.Combine(node.Data, "pipe"), node.Write("large", ""));
+        var pipe = Path.Combine(node.Data, "pipe");
+var large = node.Write("large", "");
         using (var mkfifo = Process.Start("mkfifo", [pipe])) await mkfifo.WaitForExitAsync(TestContext.Current.CancellationToken);
         using (var file = File.OpenWrite(large)) file.SetLength(JobFile.MaxBytes + 1);
 

@@ -123,7 +123,8 @@ public sealed class JobSecretsSpec : IDisposable
         var forms = SecretForms.Generate(["abababab", "ababcdcdä"]);
         Gen.Select(Gen.Int[0, 3].Select(i => new[] { "ab", "abab", "cdcdä", "x" }[i]).Array[0, 30], Gen.Int[1, 12]).Seeded().Sample((words, size) =>
         {
-            var (text, mask) = (string.Concat(words), new SecretMask(forms));
+            var text = string.Concat(words);
+var mask = new SecretMask(forms);
             var pieces = Encoding.UTF8.GetBytes(text).Chunk(size).SelectMany(piece => mask.Process(piece).ToArray()).ToList();
             var shown = Encoding.UTF8.GetString([.. pieces, .. mask.Flush()]);
 

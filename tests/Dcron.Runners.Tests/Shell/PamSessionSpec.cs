@@ -173,7 +173,8 @@ public sealed class PamSessionSpec : IDisposable
     {
         machine.WriteService(machine.WriteSessionHook("echo $PAM_TYPE >>log"));
         using var stop = new CancellationTokenSource();
-        var (pid, usage) = (0, (ResourceUsage?)null);
+        var pid = 0;
+var usage = (ResourceUsage?)null;
         var run = Runs.Create(PamWork("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with { OnProcessStarted = its => pid = its, OnResourceUsage = used => usage = used };
         var end = Runs.RunToEndAsync(machine.Runner, run, stop.Token);
         await Runs.Until(() => run.Output.Written > 0, "the command runs");

@@ -27,7 +27,8 @@ public sealed class ShellRunAsSpec
         var folder = Directory.CreateTempSubdirectory("setpriv-");
         try
         {
-            var (busybox, link) = (Path.Combine(folder.FullName, "busybox"), Path.Combine(folder.FullName, "setpriv"));
+            var busybox = Path.Combine(folder.FullName, "busybox");
+var link = Path.Combine(folder.FullName, "setpriv");
             File.WriteAllText(busybox, "");
             File.CreateSymbolicLink(link, busybox);
             Assert.True(RunAs.IsBusyBoxLink(link));

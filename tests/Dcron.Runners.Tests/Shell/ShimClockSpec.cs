@@ -84,7 +84,8 @@ public sealed class ShimClockSpec : IDisposable
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs /proc");
         var address = new ShimSocket(Path.Combine(folder, "owner"), default);
         using var listener = address.Listen();
-        var (nodeSide, server) = (address.Connect()!, new ShimServer(clock, new BootClock()));
+        var nodeSide = address.Connect()!;
+var server = new ShimServer(clock, new BootClock());
         var owner = ShimChannel.FromSocket(await listener.AcceptAsync());
         var serving = Task.Factory.StartNew(
             () => server.Run(new Init { Node = Runs.Node, SocketFolder = Sockets }, owner),

@@ -125,7 +125,8 @@ public sealed class AskingClusterSpec(AuthenticatedCluster cluster)
         await cluster.SendAsAdminAsync("POST /v1/jobs", dkron);
         var token = await cluster.CreateTokenAsync("hook-viewer", Role.Viewer, "hooks");
 
-        var (exported, shown) = ((await cluster.SendAsync(token, "GET /api/jobs:export")).Text, (await cluster.SendAsync(token, "GET /v1/jobs/hook")).Text);
+        var exported = (await cluster.SendAsync(token, "GET /api/jobs:export")).Text;
+var shown = (await cluster.SendAsync(token, "GET /v1/jobs/hook")).Text;
 
         Assert.DoesNotContain(AuthenticatedCluster.SecretValue, exported + shown);
         Assert.Contains("The hook", shown);

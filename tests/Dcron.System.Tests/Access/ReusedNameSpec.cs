@@ -91,7 +91,8 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task Deleting_a_job_keeps_the_trash_entry_and_history_of_its_predecessor()
     {
-        var (first, second) = (await cluster.CreateTokenAsync("owners", Role.Editor, "owners"), await cluster.CreateTokenAsync("tenants", Role.Editor, "tenants"));
+        var first = await cluster.CreateTokenAsync("owners", Role.Editor, "owners");
+var second = await cluster.CreateTokenAsync("tenants", Role.Editor, "tenants");
         var run = await cluster.CreateJobWithRunAsync("house", "owners");
         await cluster.SendAsAdminAsync("DELETE /api/jobs/house");
         await cluster.SendAsAdminAsync("PUT /api/jobs/house", AuthenticatedCluster.CreateJobJson("house", "tenants"));
@@ -113,8 +114,10 @@ public sealed class ReusedNameSpec(AuthenticatedCluster cluster)
     {
         const string notFound = "^404|Job '[^']+' does not exist|no longer retained|^null$", taken = "is (used|taken) by a job";
         const string dkron = "{'name': 'JOB', 'metadata': {'team': 'finders'}, 'schedule': '@daily', 'executor': 'shell', 'executor_config': {'command': 'x'}}";
-        var (job, token) = (JobId.Of("lost"), await cluster.CreateTokenAsync("finders", Role.Editor, "finders"));
-        var (run, own) = (await cluster.CreateJobWithRunAsync(job.Value, "losers"), AuthenticatedCluster.CreateJobJson(job.Value, "finders"));
+        var job = JobId.Of("lost");
+var token = await cluster.CreateTokenAsync("finders", Role.Editor, "finders");
+        var run = await cluster.CreateJobWithRunAsync(job.Value, "losers");
+var own = AuthenticatedCluster.CreateJobJson(job.Value, "finders");
         var deletion = (await cluster.SendAsAdminAsync("POST /api/changes", """{"action": "delete", "jobs": ["lost"]}""")).GetProperty("id").GetString();
         string[] reads = ["", "/revisions", "/executions", "/accounting", "/why", "/audit"];
         (string Answer, InterfaceCall Call)[] calls =

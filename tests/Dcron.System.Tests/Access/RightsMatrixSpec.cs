@@ -83,12 +83,15 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
             var dkronId = (await cluster.SendAsAdminAsync($"GET /v1/jobs/{run.Job}/executions"))[0].GetProperty("id").GetString()!;
             foreach (var row in rows.Where(row => row.Who != AllowedCallers.Anybody && !(row.StopsNode && walk.IsAllowed(row.Who))))
             {
-                var (request, body) = (FillPlaceholders(row.Request, run, dkronId), row.Body?.Replace("JOB", run.Job.Value));
+                var request = FillPlaceholders(row.Request, run, dkronId);
+var body = row.Body?.Replace("JOB", run.Job.Value);
                 using var response = await cluster.OpenAsync(token, request, body);
                 var isEndless = row.Route == "GET /api/events" || body?.Contains(" tail") == true;
-                var (status, text) = ((int)response.StatusCode, isEndless ? "" : await response.Content.ReadAsStringAsync());
+                var status = (int)response.StatusCode;
+var text = isEndless ? "" : await response.Content.ReadAsStringAsync();
                 baselineStatus.TryAdd(row, status);
-                var (isOfJob, description) = ((request + body).Contains(run.Job.Value), $"{walk}, {request} {body}: {status}");
+                var isOfJob = (request + body).Contains(run.Job.Value);
+var description = $"{walk}, {request} {body}: {status}";
 
                 if (!walk.IsAllowed(row.Who)) Expect(status == 403, $"{description}, not 403");
                 else if (isOfJob && !walk.CoversJob && !IsPage(row)) Expect(IsJobHidden(status, text), $"{description} {text}");
@@ -139,10 +142,12 @@ public sealed partial class RightsMatrixSpec(AuthenticatedCluster cluster)
 
     private async Task<ExecutionId> PrepareAsync(JobId job, string team)
     {
-        var (run, old) = (ExecutionId.Parse(await cluster.CreateJobWithRunAsync(job.Value, team)), ClientRows.GetDeletedJobId(job));
+        var run = ExecutionId.Parse(await cluster.CreateJobWithRunAsync(job.Value, team));
+var old = ClientRows.GetDeletedJobId(job);
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{old}", AuthenticatedCluster.CreateJobJson(old.Value, team));
         await cluster.SendAsAdminAsync($"DELETE /api/jobs/{old}");
-        var (client, hour) = (cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), TimeSpan.FromHours(1));
+        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+var hour = TimeSpan.FromHours(1);
         await Until.TrueAsync(
             $"{run} is counted", async () => (await client.ChartAsync(run.Due, run.Due + hour, hour, job, default)).Steps[0].Total > 0);
         return run;

@@ -80,7 +80,8 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task A_pause_records_whether_an_administrator_set_it()
     {
-        var (token, client) = (await cluster.CreateTokenAsync("pauser", Role.Operator, "halted"), Client);
+        var token = await cluster.CreateTokenAsync("pauser", Role.Operator, "halted");
+var client = Client;
         await cluster.SendAsAdminAsync("PUT /api/jobs/halted", AuthenticatedCluster.CreateJobJson("halted", "halted"));
         var label = new JobLabel("team", "halted");
 
@@ -99,7 +100,8 @@ public sealed class TeamsSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task A_pause_restored_from_a_backup_keeps_its_start_time()
     {
-        var (client, began) = (Client, new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero));
+        var client = Client;
+var began = new DateTimeOffset(2026, 1, 1, 0, 0, 0, TimeSpan.Zero);
 
         var rule = (await client.PauseJobsAsync(new SetPause(new JobLabel("team", "restored"), "", "", null) { At = began }, default)).Rule!;
         await client.LiftPauseAsync(rule.Id, default);

@@ -17,8 +17,11 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
     private readonly JobDriver jobs;
     private TestNode? apiNode;
 
-    public ClusterAdoptionSpec(SharedPostgres postgres) =>
-        (this.postgres, jobs) = (postgres, JobDriver.ForNode(() => apiNode!, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}"))));
+    public ClusterAdoptionSpec(SharedPostgres postgres) 
+{
+this.postgres = postgres;
+jobs = JobDriver.ForNode(() => apiNode!, () => string.Join('\n', nodes.Select(node => $"===== {node.Name}\n{node.Log}")));
+}
 
     [Fact]
     public async Task Commands_survive_a_handover_a_crash_and_the_loss_of_all_schedulers_and_sigterm_still_drains()
@@ -30,7 +33,8 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         var b = Start("b", "postgresql.conf", [.. scheduler, "akka.cluster.roles=scheduler,api"]);
         await StartJobsOnOnlyExecutorAsync();
         await jobs.UntilLoggedAsync(b, Ready);
-        var (member, linked) = (StartExecutor("member", "member", a, b), StartExecutor("linked", "link", a, b));
+        var member = StartExecutor("member", "member", a, b);
+var linked = StartExecutor("linked", "link", a, b);
         foreach (var executor in new[] { member, linked })
         {
             await jobs.UntilLoggedAsync(executor, "Connected to the active scheduler");

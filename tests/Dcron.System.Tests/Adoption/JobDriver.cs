@@ -35,7 +35,8 @@ internal sealed class JobDriver(Func<string, string, Task<CliRun>> dcron, Func<s
         var document = JsonSerializer.SerializeToNode(fields ?? new { })!.AsObject();
         document["name"] = job;
         document["work"] ??= new JsonObject();
-        (document["work"]!["kind"], document["work"]!["command"]) = ("shell", command);
+        document["work"]!["kind"] = "shell";
+document["work"]!["command"] = command;
         if (!document.ContainsKey("after")) document["schedule"] ??= "@manually";
         return DcronAsync("job apply -f -", document.ToJsonString());
     }

@@ -41,7 +41,8 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
         await Gates.UntilEndedAsync("ended");
 
         var second = await machine.StartAsync();
-        var (ended, running) = (second.Follow("ended"), second.Follow("running"));
+        var ended = second.Follow("ended");
+var running = second.Follow("running");
 
         Assert.Equal((Outcome.Failed, 3, "before\nafter\n"), await ended.ResultAsync());
         Assert.InRange((await ended.WaitForEndAsync()).At!.Value, openedAt, TimeProvider.System.Now());
@@ -194,7 +195,8 @@ public sealed class ShimAdoptionSpec : IAsyncDisposable
     [Fact]
     public async Task Three_shims_coexist_after_upgrades_have_replaced_the_program_and_its_runtime()
     {
-        var (installed, program) = (Gates.PathOf("installed"), machine.Program);
+        var installed = Gates.PathOf("installed");
+var program = machine.Program;
         machine.WriteSecret("token", "a-long-secret");
         machine.Program = await InstallAsync(installed);
         var first = await machine.StartAsync();

@@ -205,7 +205,8 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         machine.Program = ["sh", "-c", $"{Gates.RecordStartScript("hung")}; {Gates.WaitScript("never")}"];
         var node = machine.NewClient();
         await node.OpenAsync();
-        var (stopped, waiting) = (node.Start("stopped", "true"), node.Start("waiting", "true"));
+        var stopped = node.Start("stopped", "true");
+var waiting = node.Start("waiting", "true");
         await Gates.UntilBegunAsync("hung");
 
         stopped.Stop.Request(Outcome.Cancelled, "killed by ada");

@@ -98,7 +98,8 @@ public sealed class JobHealthSpec : IAsyncDisposable
 
     private Task UntilResponseMatchesAsync(string path, string pattern)
     {
-        var (response, wanted) = ("", new Regex(pattern, RegexOptions.Singleline, Until.Patience));
+        var response = "";
+var wanted = new Regex(pattern, RegexOptions.Singleline, Until.Patience);
         async Task<bool> MatchesAsync() => wanted.IsMatch(response = await node.Http.GetStringAsync(path));
         return Until.TrueAsync($"{path} matches {pattern}", MatchesAsync, () => response);
     }

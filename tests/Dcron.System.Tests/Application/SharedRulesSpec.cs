@@ -96,7 +96,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     [MemberData(nameof(Names))]
     public async Task Every_interface_enforces_the_same_rules(string name)
     {
-        var (rule, job) = (Rules[name], JobId.Of($"rule-{StableHash.Compute(name):x}"));
+        var rule = Rules[name];
+var job = JobId.Of($"rule-{StableHash.Compute(name):x}");
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{job}", AuthenticatedCluster.CreateJobJson(job.Value, rule.Team));
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{job}-child", DependentJobJson(job.Value, rule.Team));
         foreach (var (request, body) in rule.Setup)
@@ -119,7 +120,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task Every_interface_accepts_a_tab_in_a_reason()
     {
-        var (job, token) = (JobId.Of("rule-tab"), await cluster.CreateTokenAsync("rule-tab", Role.Operator, OwnTeam));
+        var job = JobId.Of("rule-tab");
+var token = await cluster.CreateTokenAsync("rule-tab", Role.Operator, OwnTeam);
         await cluster.SendAsAdminAsync($"PUT /api/jobs/{job}", AuthenticatedCluster.CreateJobJson(job.Value, OwnTeam));
         var pauses = 0;
 
@@ -137,7 +139,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task The_audit_log_records_the_label_of_a_pause()
     {
-        var (id, token) = (PauseRule.GetId(new JobLabel("team", "green")), await cluster.CreateTokenAsync("rule-pauses", Role.Operator, OwnTeam));
+        var id = PauseRule.GetId(new JobLabel("team", "green"));
+var token = await cluster.CreateTokenAsync("rule-pauses", Role.Operator, OwnTeam);
         await cluster.SendAsAdminAsync("POST /api/pauses", """{"label": "team=green"}""");
         await cluster.SendAsync(token, $"DELETE /api/pauses/{id}");
         await cluster.SendAsAdminAsync($"DELETE /api/pauses/{id}");
@@ -154,7 +157,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
         await cluster.SendAsAdminAsync("PUT /api/jobs/rule-joined", DependentJobJson("rule-parent", OwnTeam));
         var token = await cluster.CreateTokenAsync("rule-joined", Role.Viewer, OwnTeam);
 
-        var (list, one) = (await cluster.SendAsync(token, "GET /api/jobs?q=rule-joined"), await cluster.SendAsync(token, "GET /api/jobs/rule-joined"));
+        var list = await cluster.SendAsync(token, "GET /api/jobs?q=rule-joined");
+var one = await cluster.SendAsync(token, "GET /api/jobs/rule-joined");
         var probe = await cluster.SendAsync(token, "POST /api/preview", DependentJobJson("rule-parent", OwnTeam).Insert(1, "\"name\": \"rule-probe\", "));
 
         Assert.All([list.Text, one.Text], text => Assert.Contains("rule-parent", text, StringComparison.Ordinal));
@@ -167,7 +171,8 @@ public sealed class SharedRulesSpec(AuthenticatedCluster cluster)
     {
         await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
         await cluster.SendAsAdminAsync("PUT /api/jobs/rule-import", AuthenticatedCluster.CreateJobJson("rule-import", OwnTeam));
-        var (address, thing) = (dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "/v1", $"dkron/{new Uri(dkron.Url).Authority}");
+        var address = dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "/v1";
+var thing = $"dkron/{new Uri(dkron.Url).Authority}";
         var look = InPage<DkronImporter>(async (importer, _) => $"{(await importer.PreviewAsync(address, CancellationToken.None)).Count} jobs");
 
         Assert.Contains("cannot make this node fetch", await FetchAsEditorAsync("rule-import-own", OwnTeam), StringComparison.Ordinal);

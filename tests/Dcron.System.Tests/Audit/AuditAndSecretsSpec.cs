@@ -48,7 +48,9 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     [InlineData("history", "/v1/jobs/JOB/executions", "job.delete-history")]
     public async Task A_printed_password_is_deleted_from_every_copy(string name, string? route, string action)
     {
-        var (job, password, backup) = ($"leak-{name}", $"printed-{name}-4711", Path.Combine(node.One.Directory, $"{name}.json"));
+        var job = $"leak-{name}";
+var password = $"printed-{name}-4711";
+var backup = Path.Combine(node.One.Directory, $"{name}.json");
         using var hook = new WebhookReceiver();
         for (var i = 0; i < 100; i++) hook.StatusCodes.Enqueue(503);
         await node.DcronAsync(node.AdminToken, "channel", "set", job, "type=webhook", $"url={hook.Address}", $"jobs={job}");
@@ -88,7 +90,8 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     public async Task Jobs_and_channels_honor_no_proxy_and_failures_name_the_proxy(string host, bool usesProxy)
     {
         using var receiver = new WebhookReceiver();
-        var (name, url) = ($"proxy-{host[^1]}", $"{receiver.Address}".Replace("127.0.0.1", host, StringComparison.Ordinal));
+        var name = $"proxy-{host[^1]}";
+var url = $"{receiver.Address}".Replace("127.0.0.1", host, StringComparison.Ordinal);
         await Process.PutJobAsync(name, new { schedule = "@manually", work = new { kind = "http", url } });
         await node.DcronAsync(node.AdminToken, "channel", "set", name, "type=webhook", $"url={url}", "jobs=none");
 

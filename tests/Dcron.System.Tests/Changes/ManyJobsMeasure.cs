@@ -17,7 +17,8 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
     [Fact(Explicit = true)]
     public async Task Lists_edits_deletes_and_undoes_twenty_thousand_jobs()
     {
-        var (node, hour) = (ui.Cluster.Nodes[0], (TimeProvider.System.GetUtcNow().Hour + 6) % 24);
+        var node = ui.Cluster.Nodes[0];
+var hour = (TimeProvider.System.GetUtcNow().Hour + 6) % 24;
         var jobs = Enumerable.Range(0, Count)
             .Select(i => new { name = $"mass-{i:00000}", schedule = $"0 {hour} * * *", work = new { kind = "noop" }, labels = new { team = $"t{i % 50}" } });
         foreach (var some in jobs.Chunk(500)) (await node.Http.PostAsJsonAsync("/api/jobs:apply", some)).EnsureSuccessStatusCode();

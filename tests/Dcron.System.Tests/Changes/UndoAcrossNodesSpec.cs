@@ -36,7 +36,8 @@ public sealed class UndoAcrossNodesSpec(AuthenticatedCluster cluster)
     [Fact]
     public async Task A_caller_sees_and_undoes_only_within_their_role_and_labels()
     {
-        var (own, others) = (await cluster.CreateTokenAsync("undo-red", Role.Editor, "undo-red"), await cluster.CreateTokenAsync("undo-blue", Role.Editor, "undo-blue"));
+        var own = await cluster.CreateTokenAsync("undo-red", Role.Editor, "undo-red");
+var others = await cluster.CreateTokenAsync("undo-blue", Role.Editor, "undo-blue");
         var operators = await cluster.CreateTokenAsync("undo-operator", Role.Operator, "undo-red");
         await cluster.SendAsAdminAsync("PUT /api/jobs/undo-red", AuthenticatedCluster.CreateJobJson("undo-red", "undo-red"));
         await SendSuccessfullyAsync(own, "PUT /api/jobs/undo-red", AuthenticatedCluster.CreateJobJson("undo-red", "undo-red", " edited"));

@@ -9,7 +9,8 @@ public sealed class ChannelsPageSpec
     [Fact]
     public async Task Sets_up_the_first_notification_channel_with_one_form()
     {
-        var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-channel-page-"), FreePorts.Next(2));
+        var folder = Directory.CreateTempSubdirectory("dcron-channel-page-");
+var ports = FreePorts.Next(2);
         using var hook = new WebhookReceiver();
         await using var mail = new MailServer();
         string[] settings = ["dcron.alerts.group-wait=0", $"dcron.alerts.smtp.ca-file=\"{mail.CaFile}\""];

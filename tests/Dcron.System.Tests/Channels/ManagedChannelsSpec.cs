@@ -20,7 +20,8 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     public async Task A_channel_survives_a_crash_and_a_restore_without_exposing_its_credentials()
     {
         await using var mail = new MailServer();
-        var (first, second) = (StartNode(TestNode.AsProcess, "first", mail), StartNode(InProcessNode.FromCommand, "second", mail));
+        var first = StartNode(TestNode.AsProcess, "first", mail);
+var second = StartNode(InProcessNode.FromCommand, "second", mail);
         await first.UntilReadyAsync();
         Assert.Contains("there is no notification channel", await DcronAsync(first.Http, "doctor"));
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush-url secret=hush-secret headers=X-From:hush-header");
@@ -56,7 +57,8 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     [Fact]
     public async Task New_nodes_use_a_channel_after_a_failover_and_without_store_or_scheduler()
     {
-        var (database, seed) = (await postgres.CreateDatabaseAsync(), FreePorts.Next());
+        var database = await postgres.CreateDatabaseAsync();
+var seed = FreePorts.Next();
         var first = await JoinAsync("n1", database);
         await DcronAsync(first.Http, $"channel set hook type=webhook url={hook.Address}hush");
         var second = await JoinAsync("n2", database, $"akka.remote.dot-netty.tcp.port={seed}");

@@ -43,7 +43,8 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
     [Fact]
     public async Task A_job_with_a_legacy_generated_name_is_neither_duplicated_nor_pruned()
     {
-        var (old, added) = ($"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {uniqueWord} old\n", $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n");
+        var old = $"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {uniqueWord} old\n";
+var added = $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {uniqueWord} new\n";
         var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].FormerName!.Value.Value;
         WriteCrontab($"# dcron: name={former}\n{old}");
         await ImportSuccessfullyAsync(PathOf());
@@ -64,7 +65,8 @@ public sealed class CrontabReimportSpec(AuthenticatedCluster cluster) : IDisposa
         await EditAsync(uniqueWord, uniqueWord, job =>
         {
             (job["timeout"], job["retry"], job["target"]) = ("10m", JsonNode.Parse("""{"attempts":3}"""), JsonNode.Parse("""{"tags":{"host":"db1"}}"""));
-            (job["labels"]!["team"], job["work"]!["environment"]!["MINE"]) = (uniqueWord, "2");
+            job["labels"]!["team"] = uniqueWord;
+job["work"]!["environment"]!["MINE"] = "2";
         });
         await cluster.SendAsAdminAsync($"POST /api/jobs/{uniqueWord}/pause");
         Assert.Equal("0 created, 0 updated, 1 unchanged\n", (await ImportSuccessfullyAsync(PathOf())).Out);

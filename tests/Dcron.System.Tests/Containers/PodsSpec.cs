@@ -113,7 +113,8 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
     private async Task AssertDashboardAndRuleMetricsExistAsync(RunningPod scheduler, RunningPod worker)
     {
         await UntilAsync("the alert of the failure is tried", () => collector.Metrics.Contains((FirstScheduler, "dcron.alerts.tries")));
-        var (queries, lacking) = (ShippedQueries.All(), "");
+        var queries = ShippedQueries.All();
+var lacking = "";
         await Until.TrueAsync("nodes have all that the queries name", async () =>
         {
             var scraped = await scheduler.ScrapeAsync() + await worker.ScrapeAsync();
@@ -134,7 +135,8 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await File.WriteAllTextAsync(gate, "");
         var second = await StartSchedulerAsync(SecondScheduler, worker);
 
-        var (root, run) = (await WaitForSpanAsync("long", "job long"), await WaitForSpanAsync("long", "run"));
+        var root = await WaitForSpanAsync("long", "job long");
+var run = await WaitForSpanAsync("long", "run");
         Assert.Equal(("", "Succeeded", Worker), (root.Parent, root.Tags["dcron.outcome"], run.Tags["dcron.node"]));
         Assert.Equal(
             [("arm", Worker), ("end", SecondScheduler), ("persist", FirstScheduler), ("plan", FirstScheduler), ("run", SecondScheduler), ("start", Worker)],

@@ -12,7 +12,8 @@ internal sealed class RunningPod
 
     public RunningPod(Deployment deployment, V1PodTemplateSpec template, string name, Dictionary<string, string> variables, string[] settings)
     {
-        (Container, spec) = (deployment.CreatePodContainer(template, name), template.Spec.Containers[0]);
+        Container = deployment.CreatePodContainer(template, name);
+spec = template.Spec.Containers[0];
         string[] moved =
         [
             // As in a real cluster, the advertised host name differs from the address that Kubernetes reports.

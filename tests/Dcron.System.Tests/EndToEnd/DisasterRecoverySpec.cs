@@ -97,7 +97,8 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     // Takes the daily snapshot immediately, and stores it outside the data directory.
     private async Task<string> TakeSnapshotAsync()
     {
-        var (settings, cancel) = (ManagedEtcdSettings.From((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);
+        var settings = ManagedEtcdSettings.From((await machine.LoadAsync()).Storage);
+var cancel = TestContext.Current.CancellationToken;
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
         var elsewhere = new ManagedEtcdSettings(new StoreFolder(machine.Home), "etcd", settings.Host, settings.ClientPort, settings.PeerPort, Snapshots: 1);
         var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);

@@ -38,7 +38,8 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
     public async Task With_a_lease_one_of_two_nodes_survives_losing_the_lowest_address_node()
     {
         await StartAsync(members: 1, nodes: 2, "etcd-lease.conf", TestNode.DetectsPauses, ThreeNodes.ShortArmAheadSetting);
-        var (first, second) = (cluster.Nodes[0], cluster.Nodes[1]);
+        var first = cluster.Nodes[0];
+var second = cluster.Nodes[1];
         Assert.Equal(first.Name, (await cluster.GetActiveSchedulerAsync()).Name);
 
         await FailOverAsync(second, first.KillAsync);
@@ -77,7 +78,8 @@ public sealed class EtcdClusterSpec : IAsyncDisposable
 
     private async Task KillTheSchedulerAndTheLeaderOfEtcdAsync()
     {
-        var (victim, leader) = (await cluster.GetActiveSchedulerAsync(), await etcd.WaitForLeaderAsync());
+        var victim = await cluster.GetActiveSchedulerAsync();
+var leader = await etcd.WaitForLeaderAsync();
         var survivor = cluster.Nodes.First(node => node != victim);
 
         var killed = await FailOverAsync(survivor, () => Task.WhenAll(victim.KillAsync(), etcd.KillAsync(leader)));

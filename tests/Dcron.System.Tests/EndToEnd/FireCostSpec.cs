@@ -19,21 +19,24 @@ public sealed class FireCostSpec
     [Fact]
     public async Task An_HTTP_run_stays_within_its_allocation_and_write_budget()
     {
-        var (builder, url) = (WebApplication.CreateEmptyBuilder(new()), $"http://127.0.0.1:{FreePorts.Next()}");
+        var builder = WebApplication.CreateEmptyBuilder(new());
+var url = $"http://127.0.0.1:{FreePorts.Next()}";
         builder.WebHost.UseKestrelCore().UseUrls(url);
         await using var server = builder.Build();
         server.Run(http => http.Response.WriteAsync("""{"status":"accepted","queue":"default","position":17}"""));
         await server.StartAsync();
 
         // Round-robin placement keeps these jobs on the same code path as jobs with an ordinary schedule.
-        var (work, target) = (new { kind = "http", url }, new { place = "round-robin" });
+        var work = new { kind = "http", url };
+var target = new { place = "round-robin" };
         await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 45_000, 4000);
     }
 
     private static async Task AssertCostAsync(int count, Func<int, object> job, int maxAllocated, int maxWritten)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
-        var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-cost-").FullName, FreePorts.Next(2));
+        var folder = Directory.CreateTempSubdirectory("dcron-cost-").FullName;
+var ports = FreePorts.Next(2);
         try
         {
             // Compress the history from the first result on, as under sustained load.
@@ -47,7 +50,8 @@ public sealed class FireCostSpec
             var after = await ReadCountersAsync(node, before.Fires + (MeasuredRounds * count));
 
             var fires = after.Fires - before.Fires;
-            var (allocated, written) = ((after.Allocated - before.Allocated) / fires, (after.Written - before.Written) / fires);
+            var allocated = (after.Allocated - before.Allocated) / fires;
+var written = (after.Written - before.Written) / fires;
             TestContext.Current.TestOutputHelper!.WriteLine($"a fire allocates {allocated:0} bytes and writes {written:0}");
             Assert.InRange(allocated, 1, maxAllocated);
             Assert.InRange(written, 1, maxWritten);

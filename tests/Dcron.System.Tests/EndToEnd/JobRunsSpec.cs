@@ -124,7 +124,8 @@ public sealed class JobRunsSpec(OneNode node)
     [Fact]
     public async Task A_job_does_not_run_after_the_pause_command_returns()
     {
-        var (witness, subject) = (Path.Combine(node.Directory, "witness"), Path.Combine(node.Directory, "subject"));
+        var witness = Path.Combine(node.Directory, "witness");
+var subject = Path.Combine(node.Directory, "subject");
         await node.Process.PutJobAsync("witness", ShellJob($"echo x >> {witness}", "* * * * * *"));
         await node.Process.PutJobAsync("subject", ShellJob($"echo x >> {subject}", "* * * * * *"));
         await node.UntilAsync("the job runs", () => CountLines(subject) >= 2);
@@ -132,7 +133,8 @@ public sealed class JobRunsSpec(OneNode node)
         await node.DcronAsync("job", "pause", "subject");
         await node.UntilAsync("what had started has ended", async () =>
             (await node.Process.GetAsync("/api/jobs/subject/executions")).GetProperty("items").EnumerateArray().All(e => e.GetProperty("outcome").ValueKind == JsonValueKind.String));
-        var (written, seen) = (CountLines(subject), CountLines(witness));
+        var written = CountLines(subject);
+var seen = CountLines(witness);
         await node.UntilAsync("the other job has gone on", () => CountLines(witness) >= seen + 4);
 
         Assert.Equal(written, CountLines(subject));

@@ -16,7 +16,12 @@ public sealed class PostgresServer : IAsyncDisposable
     private readonly Process process;
     private readonly List<string> log = [];
 
-    private PostgresServer(string folder, int port, Process process) => (this.folder, Port, this.process) = (folder, port, process);
+    private PostgresServer(string folder, int port, Process process) 
+{
+this.folder = folder;
+Port = port;
+this.process = process;
+}
 
     public int Port { get; }
 

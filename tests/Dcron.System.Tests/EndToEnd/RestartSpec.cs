@@ -55,7 +55,9 @@ public sealed class RestartSpec
     public async Task Sigterm_drains_running_jobs_refuses_requests_and_exits_with_0()
     {
         await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=120s");
-        var (started, mayEnd, done) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "may-end"), Path.Combine(node.Directory, "done"));
+        var started = Path.Combine(node.Directory, "started");
+var mayEnd = Path.Combine(node.Directory, "may-end");
+var done = Path.Combine(node.Directory, "done");
         await node.Process.PutJobAsync("slow", new { schedule = "@manually", work = new { kind = "shell", command = $"touch {started}; while [ ! -e {mayEnd} ]; do sleep 0.1; done; touch {done}" } });
         await node.DcronAsync("job", "run", "slow");
         await node.UntilAsync("the work has begun", () => File.Exists(started));
@@ -85,7 +87,8 @@ public sealed class RestartSpec
     public async Task Attempts_interrupted_by_shutdown_are_lost_and_rerun_if_the_job_allows()
     {
         await using var node = await OneNode.StartAsync("dcron.node.drain-timeout=100ms");
-        var (started, alarmed) = (Path.Combine(node.Directory, "started"), Path.Combine(node.Directory, "alarmed"));
+        var started = Path.Combine(node.Directory, "started");
+var alarmed = Path.Combine(node.Directory, "alarmed");
         object HangingJob(string onLost) => new { schedule = "@manually", onLost, work = new { kind = "shell", command = $"[ $DCRON_ATTEMPT -gt 1 ] || {{ echo >>{started}; exec sleep 600; }}" } };
         await node.Process.PutJobAsync("again", HangingJob("rerun"));
         await node.Process.PutJobAsync("once", HangingJob("mark"));

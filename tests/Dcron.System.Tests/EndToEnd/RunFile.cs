@@ -37,7 +37,8 @@ public sealed class RunFile(string path)
     public async Task<IReadOnlyList<JsonElement>> FindMissingRunsAsync(TestNode asked, Func<string> evidence)
     {
         var lines = Read();
-        var (first, last) = (lines.Min(l => l.Due), lines.Max(l => l.Due));
+        var first = lines.Min(l => l.Due);
+var last = lines.Max(l => l.Due);
         var ran = lines.Select(l => l.Due).ToHashSet();
         // An attempt with an unknown result is settled when its node returns, or shortly after, and is recorded later still.
         Dictionary<DateTimeOffset, JsonElement> accounting = [];

@@ -21,7 +21,8 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
     public async Task Reloads_its_crontab_honors_TZ_and_logs_output_and_failures()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "needs root on Linux");
-        var (file, ports) = (Path.Combine(folder, "crontab"), FreePorts.Next(3));
+        var file = Path.Combine(folder, "crontab");
+var ports = FreePorts.Next(3);
         await File.WriteAllTextAsync(file, "broken\n@reboot echo $GREETING from $(id -u)");
         await using var node = new Command(
             "unshare", "--fork", "--pid", "--mount-proc", "--kill-child", "sh", "-c", ContainerScript, "sh", Path.GetDirectoryName(TestNode.Program)!,

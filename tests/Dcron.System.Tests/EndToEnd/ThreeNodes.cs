@@ -16,7 +16,11 @@ public sealed class ThreeNodes : IAsyncDisposable
 
     private readonly TestNode?[] nodes;
 
-    private ThreeNodes(string directory, int count) => (Directory, nodes) = (directory, new TestNode?[count]);
+    private ThreeNodes(string directory, int count) 
+{
+Directory = directory;
+nodes = new TestNode?[count];
+}
 
     public string Directory { get; }
 

@@ -32,7 +32,8 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
 
         occupant.Stop();
         await Scheduler.UntilReadyAsync();
-        var (first, boot) = (ReadRuns("plain", "x")[0], ReadRuns("boot", "x")[0]);
+        var first = ReadRuns("plain", "x")[0];
+var boot = ReadRuns("boot", "x")[0];
         await UntilOutputAsync(first, "v1\n");
         await UntilOutputAsync(boot, "begun\n");
         await UntilAsync("the once line runs", () => ReadRuns("shared").Count > 0);

@@ -27,7 +27,8 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         var first = StartNode("a", "postgresql.conf", scheduler);
         await UntilLoggedAsync(first, "dcron is ready");
         await UntilLoggedAsync(StartNode("b", "postgresql.conf", scheduler), "dcron is ready");
-        var (x, y) = (StartExecutor("x", first), StartExecutor("y", first, Survivor));
+        var x = StartExecutor("x", first);
+var y = StartExecutor("y", first, Survivor);
         await UntilLinkedAsync("x y");
         await Survivor.PutJobAsync(RunFile.Job, Runs.CreateJobDocument("* * * * * *", misfire: "all"));
         await UntilNextRunAsync();

@@ -31,7 +31,8 @@ public sealed class TestDepsSpec : IDisposable
     private async Task<string[]> RecordCallsAsync(string project, int installExitCode)
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
-        var (bin, calls) = (Directory.CreateDirectory(scratch.PathOf("bin")).FullName, scratch.PathOf("calls"));
+        var bin = Directory.CreateDirectory(scratch.PathOf("bin")).FullName;
+var calls = scratch.PathOf("calls");
         await File.WriteAllTextAsync(calls, "", TestContext.Current.CancellationToken);
         var record = $"echo \"${{0##*/}} $*\" >>\"$CALLS\"; case \"$*\" in *'apt-get install'*) exit {installExitCode};; esac";
         // grep succeeds, as it does for the policy file that the script has written.

@@ -71,7 +71,8 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     {
         var due = (await RunFailingWorkflowAsync("fx", times: 1))[0];
         await using var page = await ui.OpenAsync($"executions/fx-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
-        var (mark, confirm) = (page.FindByRole(AriaRole.Button, "Mark as succeeded"), page.FindByRole(AriaRole.Button, "Mark and continue"));
+        var mark = page.FindByRole(AriaRole.Button, "Mark as succeeded");
+var confirm = page.FindByRole(AriaRole.Button, "Mark and continue");
 
         await Expect(mark).ToBeInViewportAsync();
         await mark.ClickAsync();

@@ -17,7 +17,8 @@ public sealed class MarkAccessSpec(AuthenticatedCluster cluster)
         await PutJobAsync("mark-read", "false", "@manually");
         await PutJobAsync("mark-post", "true", after: "mark-read");
         var due = (await DueSoon.PutAsync(schedule => PutJobAsync("mark-read", "false", schedule))).Replace("-", "").Replace(":", "");
-        var (failed, ada) = ($"mark-read.{due}", await cluster.CreateTokenAsync("mark-ada", Role.Operator, "marks"));
+        var failed = $"mark-read.{due}";
+var ada = await cluster.CreateTokenAsync("mark-ada", Role.Operator, "marks");
         await UntilResponseContainsAsync(Report, "1 failed, 1 did not run");
 
         Assert.Equal(403, (await MarkAsync(failed, await cluster.CreateTokenAsync("mark-viewer", Role.Viewer))).Status);

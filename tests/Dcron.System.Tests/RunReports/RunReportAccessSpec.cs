@@ -24,7 +24,8 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
         await RunSalariesJobAsync(cluster.AdminToken, "true", "old-key", "1 scheduled, 1 succeeded");
         await RunSalariesJobAsync(ada, "test $DCRON_TRIGGER = backfill", "new-key", "night-ada");
 
-        var (viewer, stranger) = (await cluster.CreateTokenAsync("night-viewer", Role.Viewer), await cluster.CreateTokenAsync("night-other", Role.Operator, "other"));
+        var viewer = await cluster.CreateTokenAsync("night-viewer", Role.Viewer);
+var stranger = await cluster.CreateTokenAsync("night-other", Role.Operator, "other");
         var whole = await cluster.SendAsync(ada, Report);
         Assert.Null(ApiContract.ForEndpoints(cluster.Services.GetRequiredService<EndpointDataSource>()).Validate("Night", whole.Json));
         Assert.Matches("new-key", whole.Text);
@@ -64,7 +65,8 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
 
         await File.WriteAllTextAsync(hold + dueTimes[1], "");
         var created = await cluster.SendAsAdminAsync("POST /api/tokens", """{"name": "night-bob", "role": "operator", "labels": {"team": "ledgers"}}""");
-        var (bob, group) = (created.GetProperty("token").GetString(), (await cluster.SendAsAdminAsync(Ledgers)).GetProperty("groups")[0]);
+        var bob = created.GetProperty("token").GetString();
+var group = (await cluster.SendAsAdminAsync(Ledgers)).GetProperty("groups")[0];
         var answer = await cluster.SendAsync(bob, "POST /api/night:rerun", JsonSerializer.Serialize(new { dueTimes = group.GetProperty("rerun") }));
         var items = answer.Json.GetProperty("items").EnumerateArray().ToList();
         Assert.Equal([false, true, true], items.Select(item => item.TryGetProperty("queued", out _)));
@@ -74,7 +76,8 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
         await cluster.SendAsync(cluster.AdminToken, $"DELETE /api/tokens/{created.GetProperty("id")}");
         await Until.TrueAsync("the token is revoked", async () => (await cluster.SendAsync(bob, Ledgers)).Status == 401);
         File.Delete(hold + dueTimes[1]);
-        var (queue, last) = (cluster.Services.GetRequiredService<RerunQueue>(), ExecutionId.Parse(items[2].GetProperty("dueTime").GetString()!));
+        var queue = cluster.Services.GetRequiredService<RerunQueue>();
+var last = ExecutionId.Parse(items[2].GetProperty("dueTime").GetString()!);
         await Until.TrueAsync("the last is cancelled", () => Task.FromResult(!queue.Contains(last)));
         await UntilReportContainsAsync("4 succeeded, 1 failed, 1 did not run", Ledgers);
     }
@@ -89,7 +92,8 @@ public sealed class RunReportAccessSpec(AuthenticatedCluster cluster)
     private Task<RunReportDigest> WriteDigestAsync()
     {
         Assert.True(RunReportWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), TimeZoneInfo.Utc, out var window, out _));
-        var (client, audit) = (cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), cluster.Services.GetRequiredService<IAudit>());
+        var client = cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+var audit = cluster.Services.GetRequiredService<IAudit>();
         return RunReportDigest.WriteAsync(client, audit, null, new RunReportQuestion(window) { Label = new("team", "payroll") }, null, TimeProvider.System, default);
     }
 

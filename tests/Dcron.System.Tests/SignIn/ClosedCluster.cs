@@ -89,7 +89,8 @@ public sealed class ClosedCluster : IAsyncLifetime
     /// <summary>Makes the user's sessions expire shortly on the first node, whose clock cannot be advanced.</summary>
     public void ExpireSessions(string name)
     {
-        var (copy, soon) = (nodes[0].Services.GetRequiredService<TokenCopy>(), TimeProvider.System.GetUtcNow().AddMilliseconds(200));
+        var copy = nodes[0].Services.GetRequiredService<TokenCopy>();
+var soon = TimeProvider.System.GetUtcNow().AddMilliseconds(200);
         var all = new TokenEntry([.. copy.Tokens.All.Select(token => token.Holder.Name == name ? token with { ExpiresAt = soon } : token)], []);
         copy.TryApply(new TokensUpdate(copy.CreateReport().Version, all, copy.SharedKey));
     }

@@ -83,7 +83,8 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     [Fact]
     public async Task Cached_keys_serve_while_the_provider_hangs_or_fails()
     {
-        var (token, answer) = (provider.Sign(CompleteClaims, Audience), new TaskCompletionSource<bool>());
+        var token = provider.Sign(CompleteClaims, Audience);
+var answer = new TaskCompletionSource<bool>();
         await AuthenticateAsync(token);
         provider.KeysAvailable = answer.Task;
         clock.Advance(OidcDiscovery.MaxAge);

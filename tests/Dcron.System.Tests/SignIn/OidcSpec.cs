@@ -66,7 +66,8 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     public async Task A_callback_must_be_unmodified_and_come_from_the_originating_browser()
     {
         using var other = cluster.CreateVisitor();
-        var (mine, theirs) = (await GetCallbackUrlAsync(visitor, "di"), await GetCallbackUrlAsync(other, "ada"));
+        var mine = await GetCallbackUrlAsync(visitor, "di");
+var theirs = await GetCallbackUrlAsync(other, "ada");
 
         (await visitor.GetAsync(theirs)).AssertStatus(403, "started in another browser");
         (await visitor.GetAsync("/sign-in/callback")).AssertStatus(403);

@@ -24,7 +24,8 @@ public sealed class Visitor : IDisposable
             RevocationMode = X509RevocationMode.NoCheck,
             CustomTrustStore = { authority },
         };
-        (http, Origin) = (new HttpClient(handler) { BaseAddress = new Uri(node) }, node);
+        http = new HttpClient(handler) { BaseAddress = new Uri(node) };
+Origin = node;
     }
 
     public CookieContainer Cookies { get; } = new();

@@ -15,7 +15,8 @@ public sealed class AbandonedTransactionsSpec(SharedPostgres postgres)
     {
         var database = await postgres.CreateDatabaseAsync();
         var config = LoadStorageOptions(database);
-        var (ofPlugin, ofHistory) = (config.Hocon.GetString($"{Journal}.connection-string"), config.History!.ConnectionString);
+        var ofPlugin = config.Hocon.GetString($"{Journal}.connection-string");
+var ofHistory = config.History!.ConnectionString;
         await using NpgsqlConnection person = new(database), dead = new(ofPlugin), slow = new(ofPlugin), next = new(ofHistory), patient = new(ofHistory);
         await RunAsync(person, "CREATE TABLE entries (number int PRIMARY KEY)");
         foreach (var (number, session) in new[] { person, dead, slow }.Index()) await RunAsync(session, $"BEGIN; INSERT INTO entries VALUES ({number})");

@@ -110,7 +110,8 @@ public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberS
     [Fact]
     public async Task Migrates_a_heartbeat_table_that_lacks_the_counter_column()
     {
-        var (own, cancel) = (new StoreHeartbeat(new ListedNode(new Incarnation(1), "a", "a:4053"), 1, IsInCluster: true), TestContext.Current.CancellationToken);
+        var own = new StoreHeartbeat(new ListedNode(new Incarnation(1), "a", "a:4053"), 1, IsInCluster: true);
+var cancel = TestContext.Current.CancellationToken;
         await using var store = await OpenAsync();
         await store.HeartbeatAndReadAsync(own, cancel);
         await using var source = Npgsql.NpgsqlDataSource.Create(database);

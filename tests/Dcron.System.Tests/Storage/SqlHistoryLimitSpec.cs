@@ -51,7 +51,8 @@ public sealed class SqlHistoryLimitSpec(SharedPostgres postgres) : IDisposable
     public async Task Without_output_evicts_the_oldest_runs_and_skips_and_records_the_gap(string kind)
     {
         await using var store = await OpenAsync(kind, 1_000_000);
-        var (runs, skipper) = (CreateRuns(25_000, ""), JobId.Of("skipper"));
+        var runs = CreateRuns(25_000, "");
+var skipper = JobId.Of("skipper");
         var lastRun = Attempt(Noon.AddSeconds(11_990), skipper, suffix: "m1");
         var skips = Enumerable.Range(0, 12_000).Select(s => Skip(Noon.AddSeconds(s - 1), Noon.AddSeconds(s), job: skipper));
         await store.WriteAsync([Monthly, lastRun, .. runs], [.. skips], Cancel);

@@ -56,7 +56,8 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
 
         await using var history = HistoryStore.Create(config.Storage);
         var packed = JobId.Of(StoredFeatures.PackedJob);
-        var (all, inRows) = (await history.ListAsync(packed, null, 100, Cancel), await history.Rows.ListAsync(packed, null, 100, Cancel));
+        var all = await history.ListAsync(packed, null, 100, Cancel);
+var inRows = await history.Rows.ListAsync(packed, null, 100, Cancel);
         Assert.Equal(format, await history.Rows.ReadFormatAsync(Cancel));
         var onlyInPacks = all.Items.Select(e => e.Id).Except(inRows.Items.Select(e => e.Id));
         Assert.Contains(onlyInPacks, id => answers.TryGetProperty($"/api/executions/{id}", out _));

@@ -17,8 +17,10 @@ public sealed class StoredDataSpec(SharedPostgres postgres)
         await store.UnpackAsync(Path.Combine(SourceDirectory(), format, kind + ".zip"));
         var stored = await StoredAnswers.ReadAsync(store.ResponsesFile);
         var ports = FreePorts.Next(2);
-        var (hasFormat2, hasFormat3) = (format != "1", format is not ("1" or "2"));
-        var (names, settings) = (StoredJobs.Names.ToList(), StoredJobs.Settings.Concat(store.Settings).ToList());
+        var hasFormat2 = format != "1";
+var hasFormat3 = format is not ("1" or "2");
+        var names = StoredJobs.Names.ToList();
+var settings = StoredJobs.Settings.Concat(store.Settings).ToList();
         var lines = StoredCrontabs.GetJobNames(stored.All);
         IReadOnlyDictionary<string, string> environment = new Dictionary<string, string>();
         using var alerts = new WebhookReceiver();

@@ -61,7 +61,8 @@ public sealed class StoredFolderMaker : IAsyncDisposable
 
     private async Task InitializeAsync()
     {
-        var (data, clock) = (Path.Combine(ArchiveDirectory, "data"), new ShiftedClock(Path.Combine(workDirectory, "clock")));
+        var data = Path.Combine(ArchiveDirectory, "data");
+var clock = new ShiftedClock(Path.Combine(workDirectory, "clock"));
         var now = clock.SetOffset(WrittenAt - TimeProvider.System.GetUtcNow());
         var admin = await SetUpAsync(ArchiveDirectory, clock.Environment, ["init", "--address", "127.0.0.1", .. NodeArguments(StoredJobs.Node, data, FirstPort)]);
         var conf = Path.Combine(data, "node.conf");
@@ -91,7 +92,8 @@ public sealed class StoredFolderMaker : IAsyncDisposable
     private async Task RecordManagedEtcdOutageAsync()
     {
         using var alerts = new WebhookReceiver();
-        var (data, none) = (Path.Combine(workDirectory, "managed"), new Dictionary<string, string>());
+        var data = Path.Combine(workDirectory, "managed");
+var none = new Dictionary<string, string>();
         string[] settings =
         [
             $"dcron.store.etcd.client-port={FirstPort + 2}", $"dcron.store.etcd.peer-port={FirstPort + 3}",
@@ -100,7 +102,8 @@ public sealed class StoredFolderMaker : IAsyncDisposable
         var admin = await SetUpAsync(
             workDirectory, none,
             ["init", "--address", "127.0.0.1", "--store", "etcd", .. NodeArguments(StoredJobs.Node, data, FirstPort), .. settings.SelectMany(s => new[] { "--set", s })]);
-        var (store, outage) = (new StoreFolder(data), Path.Combine(data, "outage.json"));
+        var store = new StoreFolder(data);
+var outage = Path.Combine(data, "outage.json");
         await using var node = TestNode.StartFromNodeConf(StoredJobs.Node, data, CreateClient(data, FirstPort + 1, admin, TimeProvider.System.GetUtcNow()));
         await node.UntilReadyAsync();
         await UntilAsync(node, "the node votes", () => Task.FromResult(new KnownMembers(store).Last.Votes));

@@ -61,7 +61,8 @@ public sealed class StoredFolderSpec : IAsyncDisposable
         await ZipFile.ExtractToDirectoryAsync(PathOf(format, "sqlite.zip"), source, Cancel);
         if (format != "2") Directory.Move(Path.Combine(source, "data", ArchivedStore.KeyFolder), Path.Combine(DataDir, ArchivedStore.KeyFolder));
 
-        var (clock, ports) = (new ShiftedClock(Path.Combine(folder, "clock")), FreePorts.Next(2));
+        var clock = new ShiftedClock(Path.Combine(folder, "clock"));
+var ports = FreePorts.Next(2);
         var now = clock.SetOffset(WrittenAt.AddYears(1) - TimeProvider.System.GetUtcNow());
         string[] settings =
         [

@@ -89,7 +89,8 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         var text = File.ReadAllText(machine.TrustFile("node.pem"));
         using var key = Pem.ReadPrivateKey(text);
-        var (own, authority) = (Pem.ReadCertificateWithKey(text), CertificateAuthority.FromPem(File.ReadAllText(signer.TrustFile("authority.pem"))));
+        var own = Pem.ReadCertificateWithKey(text);
+var authority = CertificateAuthority.FromPem(File.ReadAllText(signer.TrustFile("authority.pem")));
         var expired = authority.Issue(own.PublicKey, NodeIdentity.FromCertificate(own)!, [], TimeProvider.System.GetUtcNow().AddDays(-100), CertificateAuthority.Lifetime);
         File.WriteAllText(machine.TrustFile("node.pem"), Pem.ExportWithKey(expired, key));
     }

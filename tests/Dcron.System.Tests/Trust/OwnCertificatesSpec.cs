@@ -67,7 +67,9 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     [Fact]
     public async Task HTTPS_reloads_a_renewed_certificate_and_key_but_joins_use_the_node_certificate()
     {
-        var (first, second, clock) = (InstallCertificate(cron, "first"), InstallCertificate(web, "second"), new FakeTimeProvider());
+        var first = InstallCertificate(cron, "first");
+var second = InstallCertificate(web, "second");
+var clock = new FakeTimeProvider();
         AssertSucceeded(await cron.InitAsync("--set", $"dcron.http.tls.certificate={PathIn(cron, "chain.pem")}", "--set", $"dcron.http.tls.key={PathIn(cron, "key.pem")}"));
         var config = await cron.LoadAsync();
         var listener = new HttpsListener(config.Trust, config.HttpsFiles, clock, NullLogger<HttpsListener>.Instance);
@@ -141,7 +143,8 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         using var key = CertificateAuthority.NewKey();
         var request = new CertificateRequest(name.Length > 0 ? $"CN={name}" : "", key, HashAlgorithmName.SHA256);
         foreach (var extension in extensions) request.CertificateExtensions.Add(extension);
-        var (from, until) = (Now.AddHours(-1), Now.AddDays(1));
+        var from = Now.AddHours(-1);
+var until = Now.AddDays(1);
         if (issuer is null) return request.CreateSelfSigned(from, until);
         return request.Create(issuer, from, until, RandomNumberGenerator.GetBytes(8)).CopyWithPrivateKey(key);
     }

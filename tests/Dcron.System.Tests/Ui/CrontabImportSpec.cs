@@ -9,7 +9,8 @@ public sealed class CrontabImportSpec(UiCluster ui)
     public async Task A_line_updates_the_job_that_an_earlier_release_named_after_its_shell()
     {
         const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
-        var (node, former) = (ui.Cluster.Nodes[0], Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value);
+        var node = ui.Cluster.Nodes[0];
+var former = Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value;
         await node.PutJobAsync(former, new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
         await using var page = await ui.OpenAsync($"jobs/{former}");
         await page.WaitForTextAsync("0 3 29 2 *");

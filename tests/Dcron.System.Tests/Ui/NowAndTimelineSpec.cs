@@ -10,7 +10,9 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     [Fact]
     public async Task Each_task_of_an_incident_takes_two_clicks_from_the_overview()
     {
-        var (node, labels, repaired) = (ui.Cluster.Nodes[0], new { team = "now" }, Path.Combine(ui.Cluster.Directory, "now-repaired"));
+        var node = ui.Cluster.Nodes[0];
+var labels = new { team = "now" };
+var repaired = Path.Combine(ui.Cluster.Directory, "now-repaired");
         var command = $"test -e {repaired} || {{ echo 'ERROR: the disk is full'; exit 7; }}";
         await node.PutJobAsync("now-slow", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
         await node.PutJobAsync("now-broken", new { schedule = "@manually", labels, work = new { kind = "shell", command } });

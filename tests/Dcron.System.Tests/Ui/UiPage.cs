@@ -36,7 +36,10 @@ public sealed class UiPage : IAsyncDisposable
 
     internal UiPage(IPage page, Uri node, Func<string> log, Func<Task> close)
     {
-        (Page, this.node, this.log, this.close) = (page, node, log, close);
+        Page = page;
+this.node = node;
+this.log = log;
+this.close = close;
         page.Console += (_, message) =>
         {
             if (message.Type == "error") AddConsoleError(message.Text);

@@ -13,7 +13,8 @@ public sealed class RunningCommand : INodeRun
 
     public RunningCommand(Command command, Process process)
     {
-        (this.command, this.process) = (command, process);
+        this.command = command;
+this.process = process;
         process.StandardInput.Close();
         outputReaders = Task.WhenAll(ReadAsync(process.StandardOutput, isError: false), ReadAsync(process.StandardError, isError: true));
     }

@@ -80,7 +80,8 @@ public sealed class TimeWindowSpec
 
         JobView Running(string name, int second)
         {
-            var (job, due) = (JobId.Of(name), hour.From.AddSeconds(second));
+            var job = JobId.Of(name);
+var due = hour.From.AddSeconds(second);
             var id = ExecutionId.Scheduled(job, due);
             return new JobView(
                 new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@manually", null, job), Work = new NoopWork() }, 1, due, due, null, due, [],

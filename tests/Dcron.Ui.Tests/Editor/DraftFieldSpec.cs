@@ -27,7 +27,8 @@ public sealed class DraftFieldSpec
     private static async Task<JobDraft> TypeAsync<TField>(Action<TField, string> type, string text, string then, Dictionary<string, object?> given)
         where TField : IComponent, new()
     {
-        var (draft, components) = (new JobDraft(new JsonObject(), null), new StubActivator(new TField()));
+        var draft = new JobDraft(new JsonObject(), null);
+var components = new StubActivator(new TField());
         given["Draft"] = draft;
         await using var services = new ServiceCollection().AddSingleton<IComponentActivator>(components)
             .AddSingleton<NavigationManager, NoNavigation>().BuildServiceProvider();

@@ -19,7 +19,8 @@ public sealed class LiveComponentSpec
     [InlineData("the host stops", 1)]
     public async Task Unsubscribes_when_a_refresh_fails_or_the_host_stops(string happens, int ticks)
     {
-        var (clock, host) = (new FakeTimeProvider(), new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance));
+        var clock = new FakeTimeProvider();
+var host = new ApplicationLifetime(NullLogger<ApplicationLifetime>.Instance);
         var created = new List<Page>();
         await using var services = new ServiceCollection()
             .AddSingleton<IHostApplicationLifetime>(host).AddSingleton(new Ticker(clock)).AddSingleton(created).BuildServiceProvider();

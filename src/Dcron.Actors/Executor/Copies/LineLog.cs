@@ -47,7 +47,9 @@ internal sealed partial class LineLog(ILogger log)
     {
         using var scope = log.BeginScope(source.Fields);
         Started(log, source.Job, source.File, source.Line);
-        var (offset, unfinished, hasEnded) = (0L, "", false);
+        var offset = 0L;
+var unfinished = "";
+var hasEnded = false;
         while (!hasEnded)
         {
             await ((Task)ending).WaitAsync(PollInterval, run.Clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -61,7 +61,8 @@ internal static class PackData
 
         public Entries(Pack pack)
         {
-            (buffer, slice) = (ArrayPool<byte>.Shared.Rent(LengthOf(pack)), Pack.SliceStart(pack.Last));
+            buffer = ArrayPool<byte>.Shared.Rent(LengthOf(pack));
+slice = Pack.SliceStart(pack.Last);
             rest = buffer.AsSpan(0, Decompress(pack, buffer));
         }
 

@@ -60,9 +60,11 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
     /// <returns>The number of bytes written.</returns>
     public static int Write(AttemptRecord record, Span<byte> to)
     {
-        var (execution, result) = (record.Id.Execution, record.Result);
+        var execution = record.Id.Execution;
+var result = record.Result;
         var due = execution.Due.ToUnixTimeSeconds();
-        var (toStart, started) = (record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000, result.StartedAt!.Value.ToUnixTimeMilliseconds());
+        var toStart = record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000;
+var started = result.StartedAt!.Value.ToUnixTimeMilliseconds();
         var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[HeaderLength..]);
         var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(HeaderLength + job)..]);
         var at = HeaderLength + job + node;
@@ -87,9 +89,12 @@ internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
 
     public PackedResult Read(JobId job, string node, long order)
     {
-        var (flags, at) = (Bytes[6], HeaderLength + Job.Length + Node.Length);
-        var (revision, exitCode) = (ReadVarint(ref at), (int)ReadVarint(ref at));
-        var (planned, toStart) = ((Due * 1000) + ReadVarint(ref at), (Due * 1000) + ReadVarint(ref at));
+        var flags = Bytes[6];
+var at = HeaderLength + Job.Length + Node.Length;
+        var revision = ReadVarint(ref at);
+var exitCode = (int)ReadVarint(ref at);
+        var planned = (Due * 1000) + ReadVarint(ref at);
+var toStart = (Due * 1000) + ReadVarint(ref at);
         var started = toStart + ReadVarint(ref at);
         return new PackedResult
         {

@@ -56,7 +56,8 @@ internal sealed class PackLog(IPackStore store, TimeProvider clock)
     private static List<Pack> BuildBucketPacks(Pack[] log)
     {
         var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.LengthOf));
-        var (length, slice) = (0, Pack.SliceStart(log[0].Last));
+        var length = 0;
+var slice = Pack.SliceStart(log[0].Last);
         foreach (var pack in log) length += PackData.Decompress(pack, bytes.AsSpan(length));
 
         var places = new List<int>?[Shelves.Buckets];

@@ -33,7 +33,8 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
         var inRows = (await rows.ListIdsAsync([.. Jobs.Select(j => j.Job)], Pack.Earliest, through, cancel)).ToLookup(id => id.Job);
         foreach (var job in Jobs) job.ApplyRetentionCount(inRows[job.Job]);
 
-        var (readThrough, leavesThrough) = (Jobs.Max(j => j.ReadThrough), Jobs.Max(j => j.RemoveThrough));
+        var readThrough = Jobs.Max(j => j.ReadThrough);
+var leavesThrough = Jobs.Max(j => j.RemoveThrough);
         foreach (var pack in packs.Where(p => p.First <= readThrough)) ReadEntries(pack);
         foreach (var some in Jobs.SelectMany(j => j.DecideRemovals()).Chunk(RowsPerWrite)) await rows.WriteAsync(some, [], cancel);
 

@@ -65,7 +65,8 @@ public sealed partial class PackedHistory
             Outcomes = maySucceed && (query.Node ?? query.Output) is not null ? [] : query.Outcomes,
         };
         var page = await rows.SearchCandidatesAsync(ofRows, after, limit, cancel);
-        var (order, last) = (rows.GetSortOrder(query), page.Next is null ? (ExecutionId?)null : ExecutionId.Parse(page.Next));
+        var order = rows.GetSortOrder(query);
+var last = page.Next is null ? (ExecutionId?)null : ExecutionId.Parse(page.Next);
 
         var mayBePlain = maySucceed && query is { Output: null, Trigger: not (Trigger.Manual or Trigger.Backfill) };
         var packed = mayBePlain ? await FindFirstPackedAsync(query, after, last, horizon, limit, cancel) : [];
@@ -115,7 +116,9 @@ public sealed partial class PackedHistory
 
     private async Task CountPackedAsync(ChartBuilder chart, ReadChart asked, long through, CancellationToken cancel)
     {
-        var (from, step, except) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, asked.Except.ToHashSet());
+        var from = asked.From.ToUnixTimeSeconds();
+var step = (long)asked.Step.TotalSeconds;
+var except = asked.Except.ToHashSet();
         var jobs = asked.Job is { } job ? new[] { job } : null;
 
         // All jobs together may have millions of rows, so query only slices that have packs, and keep only a hash per row.

@@ -29,7 +29,8 @@ public sealed partial class PackedHistory
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
         IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
     {
-        var (more, done) = (new HashSet<JobId>(), new HashSet<JobId>());
+        var more = new HashSet<JobId>();
+var done = new HashSet<JobId>();
         foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
         {
             var sweep = await SweepAsync(bucket.Key, bucket, Pack.Latest, job => Retention.FromPolicy(jobs[job], now), cancel);
@@ -50,7 +51,8 @@ public sealed partial class PackedHistory
 
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
-        var (due, ended) = (before.ToUnixTimeSeconds(), before.ToUnixTimeMilliseconds());
+        var due = before.ToUnixTimeSeconds();
+var ended = before.ToUnixTimeMilliseconds();
         if (await packs.HorizonAsync(cancel) is not null) await SweepAllAsync(due, new Retention(int.MaxValue, due + 1, ended), cancel);
         return await rows.TrimOlderAsync(before, most, cancel);
     }

@@ -40,7 +40,8 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
         await AdvanceHorizonAsync(attempts, cancel);
-        var (forRows, forPacks) = (new List<AttemptRecord>(), new List<AttemptRecord>(attempts.Count));
+        var forRows = new List<AttemptRecord>();
+var forPacks = new List<AttemptRecord>(attempts.Count);
         foreach (var attempt in attempts)
         {
             var hasEntry = attempt.Id.Execution.Due.ToUnixTimeSeconds() <= knownHorizon && PackEntry.AffectsPacks(attempt);
@@ -65,7 +66,8 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
 
     private async Task AdvanceHorizonAsync(IReadOnlyCollection<AttemptRecord> attempts, CancellationToken cancel)
     {
-        var (plain, latest) = (0, long.MinValue);
+        var plain = 0;
+var latest = long.MinValue;
         foreach (var attempt in attempts.Where(PackEntry.AffectsPacks))
         {
             latest = Math.Max(latest, attempt.Id.Execution.Due.ToUnixTimeSeconds());

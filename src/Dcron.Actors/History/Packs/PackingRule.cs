@@ -42,7 +42,11 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     /// <summary>Counts a write's packable results and decides whether to pack. It never waits for other nodes.</summary>
     internal bool ShouldPack(int results, bool hasPacks)
     {
-        if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds) (windowStart, count, allRead) = (clock.GetTimestamp(), 0, null);
+        if (clock.GetElapsedTime(windowStart).TotalSeconds >= WindowSeconds) {
+windowStart = clock.GetTimestamp();
+count = 0;
+allRead = null;
+}
         count += results;
         return count > (long)above * WindowSeconds && (hasPacks || (allRead ??= allReadPacks()) is { IsCompletedSuccessfully: true, Result: true });
     }

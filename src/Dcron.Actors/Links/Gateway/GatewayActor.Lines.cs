@@ -23,7 +23,8 @@ internal sealed partial class GatewayActor
 
     private void AcceptConnection(PeerSocket peer)
     {
-        var (line, hub) = (new LinkConnection(peer), Self);
+        var line = new LinkConnection(peer);
+var hub = Self;
         connections[line] = null;
         _ = Task.Run(() => ListenAsync(line, hub));
         Greet(line);
@@ -99,7 +100,10 @@ internal sealed partial class GatewayActor
         if (caller?.Connection is { } earlier) Close(earlier);
         line.PulseIntervalSeconds = LeaseRenewalPacer.GetIntervalSeconds(node.Lease);
         connections[line] = sessions[node.Process] = caller ??= new ExecutorSession(Context.System, Self.Path, call);
-        (caller.Call, caller.Connection, caller.Termination, caller.VerifiedPort) = (call with { Node = node }, line, null, null);
+        caller.Call = call with { Node = node };
+caller.Connection = line;
+caller.Termination = null;
+caller.VerifiedPort = null;
         AdmitOrRefuse(caller);
         ScheduleReport();
         if (settings.FastCrashDetection && call.Port != 0 && caller.Connection is not null)
@@ -140,7 +144,8 @@ internal sealed partial class GatewayActor
     {
         _ = line.CloseAsync(clock);
         if (!connections.Remove(line, out var caller) || caller is null) return;
-        (caller.Connection, caller.IsAdmitted) = (null, false);
+        caller.Connection = null;
+caller.IsAdmitted = false;
         ScheduleReport();
     }
 

@@ -28,7 +28,8 @@ internal sealed partial class GatewayActor
         if (ahead.Duration() > Century || request.RoundTrip > Century || request.RoundTrip < TimeSpan.Zero) return;
         var offset = clocks.Add(request.From, ahead);
         if (clocks.ShouldWarn(request.From, offset)) log.Warning("Node {0}: {1}.", request.Node, NodeView.ClockWarning(offset));
-        (caller.LastPulse, caller.ClockOffset) = (request, offset);
+        caller.LastPulse = request;
+caller.ClockOffset = offset;
         if (dependencies.Membership is null || boot.Milliseconds - ownVerdict?.Stamp < VerdictCacheMilliseconds) SendLeaseResponse(caller);
         else if (unanswered.Add(caller) && unanswered.Count == 1) RequestVerdict();
     }

@@ -24,7 +24,9 @@ internal sealed partial class GatewayActor
     // Runs outside the actor, because checking thousands of certificates would delay lease renewals.
     private void OnTrustChanged()
     {
-        var (open, told, hub) = (connections.Keys.ToList(), GetExcerpts(dependencies.Trust!), Self);
+        var open = connections.Keys.ToList();
+var told = GetExcerpts(dependencies.Trust!);
+var hub = Self;
         _ = Task.Run(() =>
         {
             foreach (var line in open)

@@ -51,7 +51,10 @@ internal sealed partial class GatewayActor : UntypedActor
 
     public GatewayActor(DcronSettings settings, GatewayDependencies dependencies, TimeProvider clock, IBootClock boot)
     {
-        (this.settings, this.dependencies, this.clock, this.boot) = (settings, dependencies, clock, boot);
+        this.settings = settings;
+this.dependencies = dependencies;
+this.clock = clock;
+this.boot = boot;
         var actor = Self;
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
         refusals = new RefusalLog(log, clock);
@@ -111,7 +114,9 @@ internal sealed partial class GatewayActor : UntypedActor
     {
         if (update.To != self || update.Term < term) return;
         var before = (registry, term);
-        (registryActor, term, registry) = (Sender, update.Term, update.Change.Version > registry.Version ? registry.With(update.Change) : registry);
+        registryActor = Sender;
+term = update.Term;
+registry = update.Change.Version > registry.Version ? registry.With(update.Change) : registry;
         isBehind = registry.Version < update.Change.Version;
         if (before != (registry, term))
         {
@@ -175,7 +180,8 @@ internal sealed partial class GatewayActor : UntypedActor
     private void UpdateDirectory()
     {
         // The list must fit a message, and the registry has counted only the tags with which each node registered.
-        var (room, views) = (ExecutorRegistry.MaxBytes - registry.Bytes, new List<NodeView>(registry.Admitted.Count));
+        var room = ExecutorRegistry.MaxBytes - registry.Bytes;
+var views = new List<NodeView>(registry.Admitted.Count);
         foreach (var node in registry.Admitted.Values)
         {
             var tags = sessions.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
@@ -191,7 +197,8 @@ internal sealed partial class GatewayActor : UntypedActor
     private NodeView CreateNodeView(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
     {
         var caller = sessions.GetValueOrDefault(node.Process);
-        var (pulse, status) = (caller?.LastPulse, FindResponsiveSession(node.Process) is null ? "unreachable" : "up");
+        var pulse = caller?.LastPulse;
+var status = FindResponsiveSession(node.Process) is null ? "unreachable" : "up";
         return new NodeView(node.Name, node.Address, Roles, tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
         {
             IsLinked = true,

@@ -40,7 +40,10 @@ internal sealed class UplinkActor : UntypedActor
 
     public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
-        (this.contact, this.call, this.uplink, this.clock) = (contact, call, uplink, clock);
+        this.contact = contact;
+this.call = call;
+this.uplink = uplink;
+this.clock = clock;
         everySecond = new WakeTimer(clock, Self);
     }
 
@@ -115,7 +118,8 @@ internal sealed class UplinkActor : UntypedActor
         }
 
         if (dial is not Dial.Answered { Connection: var line, View: var view }) return;
-        (hangUps, lastAdvertisedGateways) = (0, view.Hubs);
+        hangUps = 0;
+lastAdvertisedGateways = view.Hubs;
         // A seed may be an alias or a load balancer. Use only a node's own address, so that it counts once.
         if (isShuttingDown || view.Self != hub.Address)
         {
@@ -195,7 +199,9 @@ internal sealed class UplinkActor : UntypedActor
         }
 
         if (secondsDisconnected >= timeouts.Broken) log.Info("Connected to scheduler node {0}.", hub.Address);
-        (call, hub.IsAdmitted, secondsDisconnected) = (call with { Node = call.Node with { Ticket = ticket } }, true, 0);
+        call = call with { Node = call.Node with { Ticket = ticket } };
+hub.IsAdmitted = true;
+secondsDisconnected = 0;
         SetPeers();
     }
 
@@ -203,7 +209,8 @@ internal sealed class UplinkActor : UntypedActor
     private void OnHello(GatewayEndpoint hub, Hello message)
     {
         if ((message.Term, message.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
-        (hello, call) = ((hub, message.Term, message.Session), call with { Term = message.Term });
+        hello = (hub, message.Term, message.Session);
+call = call with { Term = message.Term };
         uplink.Executor.Tell(message, hub.GetRef(Lane.Scheduler));
         uplink.OnReady();
     }
@@ -218,7 +225,9 @@ internal sealed class UplinkActor : UntypedActor
     private void Close(GatewayEndpoint hub, string why)
     {
         hub.Connection?.Dispose();
-        (hub.Connection, hub.IsAdmitted, hub.LastError) = (null, false, why);
+        hub.Connection = null;
+hub.IsAdmitted = false;
+hub.LastError = why;
         views.OnConnectionClosed(hub.Address);
         SetPeers();
     }

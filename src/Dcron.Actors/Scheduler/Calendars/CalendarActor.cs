@@ -168,7 +168,8 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
 
     private void SendDueMessages()
     {
-        var (now, update) = (Clock.Now(), new CalendarsUpdate(catalogue, Self));
+        var now = Clock.Now();
+var update = new CalendarsUpdate(catalogue, Self);
         foreach (var partition in recorded.TakeDue(now))
         {
             partitions[partition].Tell(update);

@@ -13,7 +13,8 @@ internal sealed class CalendarDeletion
 
     public CalendarDeletion(CalendarId calendar, int partitions)
     {
-        (Calendar, asked) = (calendar, new Acknowledgements(partitions));
+        Calendar = calendar;
+asked = new Acknowledgements(partitions);
         asked.RequestFromAll(0);
     }
 

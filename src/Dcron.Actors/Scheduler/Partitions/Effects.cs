@@ -148,7 +148,8 @@ internal static class Effects
     private static ArmedAttempt BuildArmedAttempt(
         JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt, OpenExecution? open, DateTimeOffset? turnAt)
     {
-        var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
+        var id = new AttemptId(execution, planned.Node, planned.Number);
+var definition = job.Definition;
         var work = open?.Overrides is { } overrides ? overrides.Apply(GetWorkToSend(definition)) : GetWorkToSend(definition);
         return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, work, definition.Timeout, definition.KillGrace, definition.History)
         {

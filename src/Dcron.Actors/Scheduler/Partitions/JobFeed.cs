@@ -60,8 +60,13 @@ internal sealed class JobFeed(int index)
     {
         if (request.Reload || !listeners.TryGetValue(request.Projection, out var listener))
             listeners[request.Projection] = listener = new Listener(request.Projection);
-        (listener.ExpiresAt, listener.AwaitsReply, listener.Partitions) = (now + SubscriptionTimeout, true, request.Partitions);
-        if (request.Mark > listener.Mark) (sendImmediately, hasNewMark) = (true, true);
+        listener.ExpiresAt = now + SubscriptionTimeout;
+listener.AwaitsReply = true;
+listener.Partitions = request.Partitions;
+        if (request.Mark > listener.Mark) {
+sendImmediately = true;
+hasNewMark = true;
+}
         listener.Mark = Math.Max(listener.Mark, request.Mark);
     }
 
@@ -100,7 +105,8 @@ internal sealed class JobFeed(int index)
     {
         var areMany = steady.Count > MaxSteady;
         if (withheld > 0 && (hasNewMark || !areMany)) changed.UnionWith(steady);
-        (withheld, hasNewMark) = (areMany ? steady.Count : 0, false);
+        withheld = areMany ? steady.Count : 0;
+hasNewMark = false;
     }
 
     private Part TakeChanged(Partition partition, DateTimeOffset now)

@@ -51,7 +51,8 @@ internal sealed class KnownNodes
     {
         awaited?.Remove(on);
         if (!entries.TryGetValue(on, out var entry)) return;
-        (entry.Eligible, entry.Standing) = (false, why);
+        entry.Eligible = false;
+entry.Standing = why;
         RefreshEligibility(entry.Node.Name);
     }
 

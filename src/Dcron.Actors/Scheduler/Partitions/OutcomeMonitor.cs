@@ -38,9 +38,11 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
     /// <summary>Returns the symptoms, as in <see cref="WorkSample.Misses"/>.</summary>
     public ImmutableArray<(string? Node, JobId Job, MissReason Reason)> Review(DateTimeOffset now)
     {
-        (Now, IsSettled) = (now, (now - partition.ActiveSince).Duration() >= 2 * times.StallAfter);
+        Now = now;
+IsSettled = (now - partition.ActiveSince).Duration() >= 2 * times.StallAfter;
         if (firstDue.Count > 2 * partition.Jobs.Count) firstDue.Clear();
-        var (since, lasting) = (new Dictionary<JobId, DateTimeOffset>(), new Dictionary<JobId, JobProblem>());
+        var since = new Dictionary<JobId, DateTimeOffset>();
+var lasting = new Dictionary<JobId, JobProblem>();
         var misses = ImmutableArray.CreateBuilder<(string?, JobId, MissReason)>();
         // Scanning all jobs is memory-bound, so every second pass checks only the known symptoms.
         wasFullPass = !wasFullPass;
@@ -57,7 +59,8 @@ internal sealed class OutcomeMonitor(Partition partition) : IOutcomeContext
 
         foreach (var job in lasting.Keys.Union(problems.Keys))
             if (lasting.GetValueOrDefault(job) != problems.GetValueOrDefault(job)) partition.Feed.MarkChanged(job);
-        (symptomSince, problems) = (since, lasting);
+        symptomSince = since;
+problems = lasting;
         return misses.DrainToImmutable();
     }
 

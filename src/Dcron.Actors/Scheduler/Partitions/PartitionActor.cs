@@ -60,9 +60,15 @@ internal sealed class PartitionActor : UntypedPersistentActor
     public PartitionActor(
         int index, long term, DcronSettings settings, PartitionOptions options, IActorRef scheduler, ICanTell history, IActorRef mediator, TimeProvider clock)
     {
-        (this.index, this.term, this.scheduler, this.history, this.mediator, this.clock) = (index, term, scheduler, history, mediator, clock);
+        this.index = index;
+this.term = term;
+this.scheduler = scheduler;
+this.history = history;
+this.mediator = mediator;
+this.clock = clock;
         partition = new Partition(settings, Context.GetLogger(), index, options);
-        (awaitsStoreCheck, awaitsPauses) = (settings.UsesMembershipTable, options.StartsPaused);
+        awaitsStoreCheck = settings.UsesMembershipTable;
+awaitsPauses = options.StartsPaused;
         snapshots = new SnapshotPace(partition);
         timer = new WakeTimer(clock, Self);
     }
@@ -122,7 +128,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // The first write of a term fences the old scheduler, whose next write finds its sequence number taken.
     private void EnterTerm() => Persist(new TermEntered(term), _ =>
     {
-        (up, partition.StartSequenceNr) = (true, LastSequenceNr);
+        up = true;
+partition.StartSequenceNr = LastSequenceNr;
         partition.BeginTerm(clock.Now());
         if (partition.Slots.IsInUse) scheduler.Tell(BuildSlotReport());
         scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
@@ -182,7 +189,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private void OnDependentsKnown(DependentsKnown known)
     {
         partition.Feed.MarkChangedDependents(partition.Jobs, partition.Dependents, known);
-        (partition.Dependents, dependentsKnown) = (known.Dependents, true);
+        partition.Dependents = known.Dependents;
+dependentsKnown = true;
         RequestRound();
     }
 
@@ -211,7 +219,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
             return;
         }
 
-        (inFlight, inFlightSince) = (round, now);
+        inFlight = round;
+inFlightSince = now;
         List<object> entries = [];
         foreach (var part in round.Events.InBatches(MaxEventsInEntry)) entries.Add(partition.NewEntry(part).WithAllowedFormat(Formats));
         if (partition.ReturnGraces.MustSave) entries.Add(partition.NewEntry([]));
@@ -219,7 +228,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
         settledNotifications.Clear();
         if (round.Calendars is { } calendars) entries.Add(calendars);
         if (round.NewRules is { } rules) entries.Add(rules);
-        var (left, began) = (entries.Count, clock.GetTimestamp());
+        var left = entries.Count;
+var began = clock.GetTimestamp();
         PersistAllAsync(entries, entry =>
         {
             if (entry is PartitionEvents events)
@@ -230,8 +240,10 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
             if (--left > 0) return;
             lastWrite = clock.Now() - now;
-            (inFlight, inFlightSince) = (null, null);
-            var (writing, durable) = (clock.GetElapsedTime(began), clock.GetUtcNow());
+            inFlight = null;
+inFlightSince = null;
+            var writing = clock.GetElapsedTime(began);
+var durable = clock.GetUtcNow();
             JournalMeters.RecordJournalWrite(writing, round.Events.Count);
             CompleteRound(round);
             OutcomeMeters.Count(round.Events);

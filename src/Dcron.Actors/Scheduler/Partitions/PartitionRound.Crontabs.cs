@@ -28,7 +28,8 @@ internal sealed partial class PartitionRound
 
     private CrontabsAnswered ProcessCrontabReport(CrontabsReported reported)
     {
-        var (node, report) = (reported.Node, reported.Report);
+        var node = reported.Node;
+var report = reported.Report;
         if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.HasSuccessor(node.Incarnation)) return CrontabAnswers.Rejection(report);
         if (report.Declaration is { } declaration)
         {
@@ -61,7 +62,8 @@ internal sealed partial class PartitionRound
 
     private void Reconcile(WatchingNode node, CrontabReport report)
     {
-        var (name, latest) = (node.Node.Name, Instants.Later(now, report.Clock));
+        var name = node.Node.Name;
+var latest = Instants.Later(now, report.Clock);
         foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
             SaveLineJob(line.Job, Instants.Earlier(line.Since, now), GetOwnPause(node, line));
         // The node's clock was reset, or its state was lost.
@@ -71,7 +73,8 @@ internal sealed partial class PartitionRound
             Apply(skip.Job, decision => Mirrors.Record(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) RecordLocalRun(run, report.Clock);
 
-        var (known, paused) = (report.Results.Runs.Select(run => run.Execution.Id).ToHashSet(), report.Paused.ToHashSet());
+        var known = report.Results.Runs.Select(run => run.Execution.Id).ToHashSet();
+var paused = report.Paused.ToHashSet();
         foreach (var id in Crontabs.JobsOf(name).Union(node.Own.Keys).ToList())
         {
             var line = node.Own.GetValueOrDefault(id)?.Job;
@@ -147,7 +150,8 @@ internal sealed partial class PartitionRound
 
     private void ElectOnceLine(JobId id)
     {
-        var (job, holders) = (partition.Jobs.Find(id), Crontabs.GetVariantsByNode(id));
+        var job = partition.Jobs.Find(id);
+var holders = Crontabs.GetVariantsByNode(id);
         Crontabs.Contested.Remove(id);
         if (job is { Definition.Crontab: null }) return;
         var current = job is { Deleted: false } ? job.Definition : null;

@@ -29,7 +29,8 @@ internal sealed partial class PartitionRound
 
     private void LogLateResult(Incarnation on, Report.Finished report)
     {
-        var (id, result) = (report.Attempt, report.Result);
+        var id = report.Attempt;
+var result = report.Result;
         if (FindKnownResult(id) is { } known && known.Outcome != result.Outcome)
         {
             // The executor writes the history itself.

@@ -16,7 +16,8 @@ internal sealed partial class PartitionRound
     private void HandleNodesAwaited(NodesAwaited awaited)
     {
         partition.Nodes.Await(awaited.Processes);
-        (context, hasNewNodes) = (partition.CreateContext(now), true);
+        context = partition.CreateContext(now);
+hasNewNodes = true;
     }
 
     private void HandleNodeUnavailable(NodeUnavailable unavailable)

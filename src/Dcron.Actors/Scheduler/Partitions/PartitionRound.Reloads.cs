@@ -16,11 +16,13 @@ internal sealed partial class PartitionRound
 
     private void HandleLimitsChanged(LimitsChanged changed)
     {
-        var (before, after) = (partition.Slots.Limits, changed.Limits);
+        var before = partition.Slots.Limits;
+var after = changed.Limits;
         if (ReferenceEquals(before, after)) return;
         partition.Slots.Limits = after;
         // Grant numbers start again in the scheduler's new queue.
-        (lastAppliedGrant, reportsAllSlots) = (0, true);
+        lastAppliedGrant = 0;
+reportsAllSlots = true;
         foreach (var job in partition.Jobs.All.Where(job => !before.GetLimitNames(job.Definition).SequenceEqual(after.GetLimitNames(job.Definition))).ToList())
         {
             partition.Jobs.LeaveFastPath(job.Name);

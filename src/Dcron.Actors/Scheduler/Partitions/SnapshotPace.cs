@@ -29,7 +29,9 @@ internal sealed class SnapshotPace(Partition partition)
         // Stagger the thresholds by partition, or equally busy partitions would all save in the same second.
         notBefore = (long)(((PerJob * partition.Jobs.Count) + (PerOpenExecution * partition.Jobs.CountOpen())) * (1 + (partition.Index % 8 / 20.0)));
         if (written < notBefore) return false;
-        (entries, events, notBefore) = (0, 0, 0);
+        entries = 0;
+events = 0;
+notBefore = 0;
         return true;
     }
 }

@@ -23,13 +23,15 @@ internal static class RecordBatches
     {
         var proto = Fill(sizeScratch ??= Empty(), record);
         var bytes = CodedOutputStream.ComputeMessageSize(proto);
-        (proto.Output, proto.Request) = ("", null);
+        proto.Output = "";
+proto.Request = null;
         return bytes;
     }
 
     private static byte[] Write(RecordAttempts batch)
     {
-        var (head, proto) = (new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number }, Empty());
+        var head = new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number };
+var proto = Empty();
         var bytes = new byte[head.CalculateSize() + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(Fill(proto, record)))];
         using var output = new CodedOutputStream(bytes);
         head.WriteTo(output);
@@ -44,7 +46,10 @@ internal static class RecordBatches
 
     private static RecordAttempts Read(byte[] bytes)
     {
-        var (from, number, proto, records) = (0L, 0L, Empty(), ImmutableArray.CreateBuilder<AttemptRecord>());
+        var from = 0L;
+var number = 0L;
+var proto = Empty();
+var records = ImmutableArray.CreateBuilder<AttemptRecord>();
         using var input = new CodedInputStream(bytes);
         while (input.ReadTag() is not 0 and var tag)
         {
@@ -65,10 +70,23 @@ internal static class RecordBatches
     // The retention policy object is not reused: a record without one must be rejected, not read as "keep nothing".
     private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
     {
-        var (id, result) = (proto.Id, proto.Result);
-        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = ("", 0, "", "", 0);
-        (result.Outcome, result.Reason, result.FinishedAt, result.Usage) = (Proto.Outcome.Unspecified, "", 0, null);
-        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut, proto.Keep, proto.Request) = (Proto.Trigger.Unspecified, 0, "", 0, null, null);
+        var id = proto.Id;
+var result = proto.Result;
+        id.Job = "";
+id.Due = 0;
+id.Suffix = "";
+id.Node = "";
+id.Number = 0;
+        result.Outcome = Proto.Outcome.Unspecified;
+result.Reason = "";
+result.FinishedAt = 0;
+result.Usage = null;
+        proto.Trigger = Proto.Trigger.Unspecified;
+proto.Revision = 0;
+proto.Output = "";
+proto.OutputCut = 0;
+proto.Keep = null;
+proto.Request = null;
         result.ClearExitCode();
         result.ClearStartedAt();
         proto.ClearPlannedAt();
@@ -78,12 +96,28 @@ internal static class RecordBatches
 
     private static Proto.AttemptRecord Fill(Proto.AttemptRecord proto, AttemptRecord record)
     {
-        var (id, result, keep, execution, ended) = (proto.Id, proto.Result, proto.Keep ?? new(), record.Id.Execution, record.Result);
+        var id = proto.Id;
+var result = proto.Result;
+var keep = proto.Keep ?? new();
+var execution = record.Id.Execution;
+var ended = record.Result;
         Clear(proto);
-        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = (execution.Job.Value, ToDueSeconds(execution.Due), execution.Suffix ?? "", record.Id.Node, record.Id.Number);
-        (result.Outcome, result.Reason, result.FinishedAt) = (MapEnum(ended.Outcome), ended.Reason, Millis(ended.FinishedAt));
-        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut) = (MapEnum(record.Trigger), record.Revision, record.Output, record.OutputCut);
-        (proto.Keep, keep.Keep, proto.Request, result.Usage) = (keep, record.Keep.Keep, record.Request.ToProto(), ended.Usage?.ToProto());
+        id.Job = execution.Job.Value;
+id.Due = ToDueSeconds(execution.Due);
+id.Suffix = execution.Suffix ?? "";
+id.Node = record.Id.Node;
+id.Number = record.Id.Number;
+        result.Outcome = MapEnum(ended.Outcome);
+result.Reason = ended.Reason;
+result.FinishedAt = Millis(ended.FinishedAt);
+        proto.Trigger = MapEnum(record.Trigger);
+proto.Revision = record.Revision;
+proto.Output = record.Output;
+proto.OutputCut = record.OutputCut;
+        proto.Keep = keep;
+keep.Keep = record.Keep.Keep;
+proto.Request = record.Request.ToProto();
+result.Usage = ended.Usage?.ToProto();
         if (record.Keep.MaxAge is { } age) keep.MaxAge = Millis(age);
         else keep.ClearMaxAge();
         if (ended.ExitCode is { } code) result.ExitCode = code;

@@ -25,9 +25,16 @@ internal sealed class ArmedStates
 
     private static Proto.OpenExecution Fill(Proto.OpenExecution proto, OpenExecution open)
     {
-        var (to, attempt, due) = (proto.Attempts[0], open.Attempts[0], ToDueSeconds(open.Due));
-        (proto.Id.Due, proto.Revision, to.Id.Due, to.Id.Node) = (due, open.Revision, due, attempt.Id.Node);
-        (to.On, to.StartAt, to.PlannedAt) = (attempt.On.Value, Millis(attempt.StartAt), Millis(attempt.PlannedAt!.Value));
+        var to = proto.Attempts[0];
+var attempt = open.Attempts[0];
+var due = ToDueSeconds(open.Due);
+        proto.Id.Due = due;
+proto.Revision = open.Revision;
+to.Id.Due = due;
+to.Id.Node = attempt.Id.Node;
+        to.On = attempt.On.Value;
+to.StartAt = Millis(attempt.StartAt);
+to.PlannedAt = Millis(attempt.PlannedAt!.Value);
         return proto;
     }
 }

@@ -26,24 +26,37 @@ internal sealed class FireEvents
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionPlanned e)
     {
-        var (to, attempt) = (proto.ExecutionPlanned.Attempts[0], e.Attempts[0]);
-        (proto.Job, proto.At, proto.ExecutionPlanned.Execution.Due) = (e.Job.Value, Millis(e.At), ToDueSeconds(e.Execution.Due));
-        (to.Node, to.On, to.Number, to.StartAt) = (attempt.Node, attempt.On.Value, attempt.Number, Millis(attempt.StartAt));
+        var to = proto.ExecutionPlanned.Attempts[0];
+var attempt = e.Attempts[0];
+        proto.Job = e.Job.Value;
+proto.At = Millis(e.At);
+proto.ExecutionPlanned.Execution.Due = ToDueSeconds(e.Execution.Due);
+        to.Node = attempt.Node;
+to.On = attempt.On.Value;
+to.Number = attempt.Number;
+to.StartAt = Millis(attempt.StartAt);
         return proto;
     }
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.AttemptFinished e)
     {
-        var (id, result) = (proto.AttemptFinished.Attempt, proto.AttemptFinished.Result);
-        (proto.Job, proto.At) = (e.Job.Value, Millis(e.At));
-        (id.Due, id.Node, id.Number) = (ToDueSeconds(e.Attempt.Execution.Due), e.Attempt.Node, e.Attempt.Number);
-        (result.StartedAt, result.FinishedAt) = (Millis(e.Result.StartedAt!.Value), Millis(e.Result.FinishedAt));
+        var id = proto.AttemptFinished.Attempt;
+var result = proto.AttemptFinished.Result;
+        proto.Job = e.Job.Value;
+proto.At = Millis(e.At);
+        id.Due = ToDueSeconds(e.Attempt.Execution.Due);
+id.Node = e.Attempt.Node;
+id.Number = e.Attempt.Number;
+        result.StartedAt = Millis(e.Result.StartedAt!.Value);
+result.FinishedAt = Millis(e.Result.FinishedAt);
         return proto;
     }
 
     private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionEnded e)
     {
-        (proto.Job, proto.At, proto.ExecutionEnded.Execution.Due) = (e.Job.Value, Millis(e.At), ToDueSeconds(e.Execution.Due));
+        proto.Job = e.Job.Value;
+proto.At = Millis(e.At);
+proto.ExecutionEnded.Execution.Due = ToDueSeconds(e.Execution.Due);
         return proto;
     }
 }

@@ -17,7 +17,8 @@ internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableA
 
     public async Task ExecuteAsync(HttpContext httpContext)
     {
-        var (response, cancel) = (httpContext.Response, httpContext.RequestAborted);
+        var response = httpContext.Response;
+var cancel = httpContext.RequestAborted;
         response.ContentType = JobsBulkApi.NdjsonType;
         if (notes.Count > 0) response.Headers["X-Dcron-Note"] = notes.ToArray();
         foreach (var calendar in calendars ?? []) WriteLine(response.BodyWriter, json => Write(json, calendar));

@@ -59,7 +59,9 @@ internal static class JobsBulkApi
     {
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
         var owner = ReadOwner(query);
-        var (prune, dryRun, paused) = (query.GetFlag("prune"), query.GetFlag("dryRun"), query.GetFlag("paused"));
+        var prune = query.GetFlag("prune");
+var dryRun = query.GetFlag("dryRun");
+var paused = query.GetFlag("paused");
         if (prune && owner is null) query.AddError("prune", "requires 'owner', which selects the jobs that may be deleted", "true");
         if (query.Refusal is { } refusal) return refusal;
         if (ValidateContentType(http.Request, out var asLines) is { } badType) return badType;
@@ -80,7 +82,8 @@ internal static class JobsBulkApi
     private static async Task<IResult> ExportAsync(HttpContext http, IJobProjection projection, IDcronClient client, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "owner", "full");
-        var (owner, full) = (ReadOwner(query), query.GetFlag("full"));
+        var owner = ReadOwner(query);
+var full = query.GetFlag("full");
         if (query.Refusal is { } refusal) return refusal;
         var all = (await JobReads.ReadAllAsync(http, projection, clock)).Jobs;
         return await JobsExport.CreateAsync(owner is { } label ? [.. all.Where(j => label.IsSetOn(j.Definition))] : all, full, client, http.RequestAborted);

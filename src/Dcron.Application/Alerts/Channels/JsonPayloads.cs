@@ -13,8 +13,11 @@ internal static class JsonPayloads
 
     public static byte[] Webhook(Notification notification)
     {
-        var (delivery, alerts) = (notification.Message.Delivery, notification.ListedAlerts());
-        var (cluster, kind, title) = (notification.Cluster, notification.PrimaryAlert.Kind.ToName(), notification.Title);
+        var delivery = notification.Message.Delivery;
+var alerts = notification.ListedAlerts();
+        var cluster = notification.Cluster;
+var kind = notification.PrimaryAlert.Kind.ToName();
+var title = notification.Title;
         var omitted = delivery.Omitted + notification.Message.Alerts.Length - alerts.Count;
         var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted };
         return JsonSerializer.SerializeToUtf8Bytes(body, Options);

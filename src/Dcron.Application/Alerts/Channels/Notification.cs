@@ -89,10 +89,12 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Pub
 
     private Section CreateSection(List<Alert> same)
     {
-        var (first, many) = (same[0], same.Count > 1);
+        var first = same[0];
+var many = same.Count > 1;
 
         // A long list must not push the cause off the screen.
-        var (affected, isLong) = (many ? FormatNames(same.Select(alert => alert.Subject)) : "", Math.Min(same.Count, MaxNames) > ShortListCount);
+        var affected = many ? FormatNames(same.Select(alert => alert.Subject)) : "";
+var isLong = Math.Min(same.Count, MaxNames) > ShortListCount;
         (string Name, string Value)[] facts =
         [
             ("Affected", isLong ? "" : affected),

@@ -37,7 +37,8 @@ public sealed partial class ChannelDirectory
     {
         lock (gate)
         {
-            var (own, managed) = (files.Value, copy.Current.Value);
+            var own = files.Value;
+var managed = copy.Current.Value;
             var isOverridden = managed.Channels.ToLookup(channel => own.Policy.Find(channel.Name) is not null);
             effective = Combine(own, [.. isOverridden[false]], managed.Keys);
             Policies.Set(effective.Policy);
@@ -52,10 +53,13 @@ public sealed partial class ChannelDirectory
     private static AlertSettings Combine(AlertSettings own, List<ManagedChannel> managed, ImmutableArray<ChannelKey> keys)
     {
         if (managed.Count == 0) return own;
-        var (all, channels, broken) = (new List<AlertSettings> { own }, own.Policy.Channels, new Dictionary<string, string>());
+        var all = new List<AlertSettings> { own };
+var channels = own.Policy.Channels;
+var broken = new Dictionary<string, string>();
         foreach (var channel in managed)
         {
-            var (credentials, problems) = (ChannelKey.Open(channel, keys), new List<Problem>());
+            var credentials = ChannelKey.Open(channel, keys);
+var problems = new List<Problem>();
             all.Add(own.ReadChannel(channel.Name, channel.Settings.SetItems(credentials ?? ChannelField.NoValues), problems));
             // A broken channel keeps its route, so that its notifications are queued and listed instead of skipped.
             channels = channels.Add(all[^1].Policy.Find(channel.Name) ?? new AlertChannel(channel.Name, channel.Type, PerHour: 60));

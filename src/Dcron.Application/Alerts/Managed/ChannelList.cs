@@ -48,7 +48,8 @@ public sealed class ChannelList(IChannelClient client, ChannelCopy copy, Channel
     {
         if (directory.FromFiles.Policy.Find(channel.Name) is not null)
             return new ChannelInfo(channel.Name, channel.Type, "nothing", channel, ChannelStatus.Overridden, ChannelDirectory.OverriddenMessage);
-        var (settings, problem) = (directory.Effective, directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name));
+        var settings = directory.Effective;
+var problem = directory.Effective.BrokenChannels.GetValueOrDefault(channel.Name);
         var receives = settings.Policy.Find(channel.Name)?.Describe() ?? "";
         return new ChannelInfo(channel.Name, channel.Type, receives, channel, problem is null ? ChannelStatus.Ok : ChannelStatus.Broken, problem ?? "");
     }

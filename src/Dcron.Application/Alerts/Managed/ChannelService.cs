@@ -49,7 +49,8 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         if (revision == 0 && stored is not null)
             throw new RefusalException(ProblemKind.ClusterRefused, $"Channel '{name}' already exists. Choose another name.");
 
-        var (credentials, problems) = (stored is null ? ChannelField.NoValues : ChannelKey.Open(stored, copy.ReadKeys()), new List<Problem>());
+        var credentials = stored is null ? ChannelField.NoValues : ChannelKey.Open(stored, copy.ReadKeys());
+var problems = new List<Problem>();
         var values = ChannelRules.Merge(stored, credentials, given, problems);
         directory.FromFiles.ReadChannel(name, values, problems);
         RefusalException.ThrowIfAny(problems.DistinctBy(problem => problem.Field));

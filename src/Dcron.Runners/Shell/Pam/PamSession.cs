@@ -48,7 +48,8 @@ internal sealed unsafe class PamSession
         this.inherited = inherited;
         this.variables = variables;
         (use, user, uid, gid) = ((PamUse)ParseNumber(settings[0]), settings[1], ParseNumber(settings[2]), ParseNumber(settings[3]));
-        (directory, fallbackDirectory) = (settings[4], settings[5]);
+        directory = settings[4];
+fallbackDirectory = settings[5];
         nullDevice = FromLibC("fcntl").Call(PamProgram.LastReserved, duplicateCloseOnExec);
 
         nint pam = 0;

@@ -121,7 +121,8 @@ internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild pr
             {
                 var header = new byte[3 * sizeof(int)];
                 await channel.ReadExactlyAsync(header);
-                var (kind, data) = ((PamReport)BitConverter.ToInt32(header), new byte[BitConverter.ToInt32(header, 2 * sizeof(int))]);
+                var kind = (PamReport)BitConverter.ToInt32(header);
+var data = new byte[BitConverter.ToInt32(header, 2 * sizeof(int))];
                 await channel.ReadExactlyAsync(data);
                 if (kind == wanted) return (BitConverter.ToInt32(header, sizeof(int)), data);
                 if (kind == PamReport.Service) service = Encoding.UTF8.GetString(data);

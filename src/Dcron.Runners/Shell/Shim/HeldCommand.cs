@@ -58,7 +58,8 @@ internal sealed class HeldCommand
             end = RunEnd.Failed($"the shim failed with {fault.GetType().Name}: {fault.Message}");
         }
 
-        var (explained, at) = (Stop.ApplyStopReason(end), clock.Now());
+        var explained = Stop.ApplyStopReason(end);
+var at = clock.Now();
         if (supervisor is not null)
         {
             await supervisor.MailAsync(explained, Stop.Killed);
@@ -95,7 +96,8 @@ internal sealed class HeldCommand
     /// <summary>Sends the command's full state to a node that has just attached.</summary>
     public void SendFullState(ShimChannel node)
     {
-        (hasReportedPid, reportedOutput) = (false, 0);
+        hasReportedPid = false;
+reportedOutput = 0;
         node.Send(new Frame { Held = description });
         Report(node);
     }

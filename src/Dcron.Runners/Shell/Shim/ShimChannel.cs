@@ -29,7 +29,9 @@ internal sealed class ShimChannel
     /// <param name="closeOutput">Closes the output, so that the peer reads end of stream.</param>
     public ShimChannel(Stream input, Stream output, Action closeOutput)
     {
-        (this.input, this.output, this.closeOutput) = (new BufferedStream(input, BufferSize), output, closeOutput);
+        this.input = new BufferedStream(input, BufferSize);
+this.output = output;
+this.closeOutput = closeOutput;
         new Thread(RunWriter) { IsBackground = true, Name = "shim writer" }.UnsafeStart();
     }
 

@@ -13,8 +13,13 @@ public sealed class ShimCommand
     private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly Held description;
 
-    internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output) =>
-        (Shim, Id, this.description, Output) = (shim, id, description, output);
+    internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output) 
+{
+Shim = shim;
+Id = id;
+this.description = description;
+Output = output;
+}
 
     public AttemptId Id { get; }
 

@@ -125,7 +125,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         {
             lock (gate)
             {
-                (unanswered, lastFrameAt) = (0, clock.GetTimestamp());
+                unanswered = 0;
+lastFrameAt = clock.GetTimestamp();
                 CompletePing(true);
                 if (!isDetached) HandleFrame(frame);
             }

@@ -37,7 +37,10 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     /// <summary>Stops the commands, unless a node stays attached and therefore remains in control of them.</summary>
     public void Terminate()
     {
-        lock (gate) (terminatedAt, isTerminated) = (clock.GetTimestamp(), true);
+        lock (gate) {
+terminatedAt = clock.GetTimestamp();
+isTerminated = true;
+}
     }
 
     /// <summary>Returns when no node needs this shim and no process writes to its pipes.</summary>
@@ -130,7 +133,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         lock (gate)
         {
             // Attaching must not lift the fence, because a successor may crash repeatedly without ever reaching a scheduler.
-            (node, isConfirmed) = (channel, isOwner);
+            node = channel;
+isConfirmed = isOwner;
             foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.SendFullState(channel);
             channel.Send(new Frame { Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket } });
         }
@@ -142,7 +146,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
 
         lock (gate)
         {
-            (node, isConfirmed) = (null, false);
+            node = null;
+isConfirmed = false;
             if (clock.GetElapsedTime(terminatedAt) > DetachWindow) isTerminated = false;
         }
 
@@ -156,7 +161,8 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             case Frame.KindOneofCase.Start: Start(frame.Start); break;
             case Frame.KindOneofCase.Stop: held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason); break;
             case Frame.KindOneofCase.Kill: held.GetValueOrDefault(frame.Kill)?.Stop.Kill(); break;
-            case Frame.KindOneofCase.Confirm: (isConfirmed, lastHeartbeatAt) = (true, frame.Confirm); break;
+            case Frame.KindOneofCase.Confirm: isConfirmed = true;
+lastHeartbeatAt = frame.Confirm; break;
             case Frame.KindOneofCase.Forget:
                 foreach (var key in frame.Forget.Keys) held.Remove(key);
                 break;

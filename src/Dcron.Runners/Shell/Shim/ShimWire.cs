@@ -78,8 +78,13 @@ internal static class ShimWire
     private static Proto.FileCopy ToProto(OutputFile file)
     {
         var proto = new Proto.FileCopy { Job = file.Job.Value, Folder = file.Folder, FullPath = file.FullPath, RealFolder = file.RealFolder };
-        (proto.Limit, proto.IsPrivate, proto.AppearsComplete) = (file.Limit, file.IsPrivate, file.AppearsComplete);
-        if (file.Owner is var (user, group)) (proto.OwnerUser, proto.OwnerGroup) = (user, group);
+        proto.Limit = file.Limit;
+proto.IsPrivate = file.IsPrivate;
+proto.AppearsComplete = file.AppearsComplete;
+        if (file.Owner is var (user, group)) {
+proto.OwnerUser = user;
+proto.OwnerGroup = group;
+}
         return proto;
     }
 
@@ -107,7 +112,10 @@ internal static class ShimWire
         proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Encode(launch.Environment));
         if (launch.Stdin is { } stdin) proto.Stdin = stdin;
         if (launch.RunAsUser is { } account) proto.RunAsUser = account;
-        if (launch.StreamOwner is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
+        if (launch.StreamOwner is var (user, group)) {
+proto.StreamsUser = user;
+proto.StreamsGroup = group;
+}
         if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
         if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
         if (launch.Pam is { } pam) proto.Pam = ToProto(pam);

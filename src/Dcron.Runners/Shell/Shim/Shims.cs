@@ -35,7 +35,10 @@ public sealed class Shims
 
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
     {
-        (this.options, this.clock, this.bootClock, this.warn) = (options, clock, bootClock, warn);
+        this.options = options;
+this.clock = clock;
+this.bootClock = bootClock;
+this.warn = warn;
         pings = clock.CreateTimer(_ => GetConnections().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
     }
 
@@ -180,7 +183,8 @@ public sealed class Shims
         if (run.Handover is not { } handover) return;
         if (handover.Fence is { } grace) start.Fence = grace.Milliseconds();
         if (!isAdoptable) return;
-        (start.Held.Attempt, start.Held.StartedAt) = (run.Attempt.Id.ToString(), handover.StartedAt.ToUnixTimeMilliseconds());
+        start.Held.Attempt = run.Attempt.Id.ToString();
+start.Held.StartedAt = handover.StartedAt.ToUnixTimeMilliseconds();
         start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
     }
 

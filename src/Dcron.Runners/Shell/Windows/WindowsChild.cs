@@ -15,7 +15,11 @@ internal sealed class WindowsChild : ChildProcess
 
     private WindowsChild(ProcessHandle process, int pid, JobObject job, Stream[] output, Stream? input)
     {
-        (this.process, Pid, this.job, Output, Input) = (process, pid, job, output, input);
+        this.process = process;
+Pid = pid;
+this.job = job;
+Output = output;
+Input = input;
         Exited = WaitAsync();
     }
 
@@ -67,7 +71,9 @@ internal sealed class WindowsChild : ChildProcess
     // Only named pipes support asynchronous I/O. The pipe accepts one client, so connecting fails if another process got there first.
     private static void AddPipe(List<PipeStream> ours, List<PipeStream> theirs, bool isInput)
     {
-        var (name, here, there) = ($"dcron-{Guid.NewGuid():N}", isInput ? PipeDirection.Out : PipeDirection.In, isInput ? PipeDirection.In : PipeDirection.Out);
+        var name = $"dcron-{Guid.NewGuid():N}";
+var here = isInput ? PipeDirection.Out : PipeDirection.In;
+var there = isInput ? PipeDirection.In : PipeDirection.Out;
         var server = new NamedPipeServerStream(
             name, here, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly, PipeBytes, PipeBytes);
         ours.Add(server);
@@ -93,7 +99,9 @@ internal sealed class WindowsChild : ChildProcess
                 // Inherit only these handles. Otherwise the child would keep open the pipes of other jobs that start at the same time.
                 Kernel32.Check(Kernel32.UpdateProcThreadAttribute(attributes, 0, handleList, inherited, streams.Length * sizeof(nint), 0, 0));
                 var startup = new Kernel32.StartupInfo { Size = sizeof(Kernel32.StartupInfo), Flags = useStreams, Attributes = attributes };
-                (startup.Input, startup.Output, startup.Errors) = (streams[0], streams[1], streams[^1]);
+                startup.Input = streams[0];
+startup.Output = streams[1];
+startup.Errors = streams[^1];
                 Kernel32.Check(Kernel32.CreateProcessW(program, $"{line}\0".ToCharArray(), 0, 0, inheritHandles: 1,
                     suspended | unicodeEnvironment | withAttributes | noWindow, environment, launch.WorkingDirectory, startup, out var started));
                 return started;

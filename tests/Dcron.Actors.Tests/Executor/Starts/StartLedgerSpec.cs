@@ -174,7 +174,8 @@ public sealed class StartLedgerSpec : IDisposable
     public void Moves_all_starts_to_the_fallback_until_the_disk_is_repaired()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
-        var (disk, fallback) = (new MemoryStream(), new FallbackFolder(directory) { Parent = directory });
+        var disk = new MemoryStream();
+var fallback = new FallbackFolder(directory) { Parent = directory };
         using (var ledger = StartLedger.Open(LedgerPath, First, "boot", NoLogger.Instance, to => to == LedgerPath ? disk : new FileStream(to, FileMode.Append), fallback))
         {
             ledger.TryRecordStarts([CreateDueStart("a")]);

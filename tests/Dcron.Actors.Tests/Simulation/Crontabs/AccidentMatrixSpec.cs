@@ -57,7 +57,9 @@ public sealed class AccidentMatrixSpec
     public void Every_missed_due_time_raises_an_alert(string row)
     {
         using var world = new CrontabWorld();
-        var (accident, machine, health) = (Faults[row], Start(world), world.Health!);
+        var accident = Faults[row];
+var machine = Start(world);
+var health = world.Health!;
         var began = world.Now;
 
         accident.Inject(machine);

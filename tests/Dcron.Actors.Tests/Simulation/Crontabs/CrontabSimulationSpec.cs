@@ -48,8 +48,10 @@ public sealed class CrontabSimulationSpec
     // A settled cluster is healthy even with a paused line, and a silently dropped start raises a finding and an alert (P10).
     private static void CheckHealth(CrontabWorld world, Random random)
     {
-        var (machine, health) = (world.Machines[random.Next(3)], world.Health!);
-        var (victim, paused) = (machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name), Steady.IdOn(world.Machines[random.Next(3)].Name));
+        var machine = world.Machines[random.Next(3)];
+var health = world.Health!;
+        var victim = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
+var paused = Steady.IdOn(world.Machines[random.Next(3)].Name);
         Assert.Empty(world.Scheduler.Partition.Outcomes.Jobs);
         Assert.Empty(health.Stalls);
         if (paused != victim) world.SendCommand(new JobCommand.Pause(paused, ""));

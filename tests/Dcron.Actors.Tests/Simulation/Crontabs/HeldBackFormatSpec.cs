@@ -16,7 +16,8 @@ public sealed class HeldBackFormatSpec : IFormatMark
     [Fact]
     public async Task Per_node_lines_run_before_the_storage_upgrade_and_are_recorded_after_it()
     {
-        var (plain, once) = (new Line("plain", "*/10 * * * * *"), new Line("once", "*/10 * * * * *") { IsOnce = true });
+        var plain = new Line("plain", "*/10 * * * * *");
+var once = new Line("once", "*/10 * * * * *") { IsOnce = true };
         HashSet<string> roles = ["scheduler", "name:old"];
         var gate = new FormatGate(this, () => [roles], NullLogger.Instance, TimeProvider.System);
         using var world = new CrontabWorld { Formats = gate };

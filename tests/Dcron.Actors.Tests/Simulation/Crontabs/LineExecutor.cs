@@ -22,7 +22,8 @@ internal sealed class LineExecutor
     {
         (this.machine, Node) = (machine, new NodeInfo(machine.Name, new Incarnation(incarnation), ImmutableSortedDictionary<string, string>.Empty));
         if (before is null) return;
-        (predecessors, started) = (before.predecessors.Add(before.Node.Incarnation), before.started);
+        predecessors = before.predecessors.Add(before.Node.Incarnation);
+started = before.started;
         foreach (var (attempt, result) in started.Values) ledger.Adopt(attempt, result.StartedAt!.Value, supervised: true);
     }
 

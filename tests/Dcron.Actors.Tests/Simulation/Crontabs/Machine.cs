@@ -95,11 +95,13 @@ internal sealed class Machine(string name, CrontabWorld world)
     {
         if (IsUp) return;
         inbox.Clear();
-        (IsPlannerFrozen, AreExecutorsFrozen) = (false, false);
+        IsPlannerFrozen = false;
+AreExecutorsFrozen = false;
         var planner = new LocalPlanner(SimulatedScheduler.Settings, SavedState?.ToProto().ToCore(), $"boot {boot}", Clock, new FailOnErrorLogger());
         process = (planner, new CrontabSync(name, world.NextNumber() << 20));
         ScanCrontab(isBoot: local is null, cronHasRun);
-        (local, member) = (new LineExecutor(this, world.NextNumber(), local), new LineExecutor(this, world.NextNumber(), member));
+        local = new LineExecutor(this, world.NextNumber(), local);
+member = new LineExecutor(this, world.NextNumber(), member);
         local.Connect(Tell);
         Connect();
     }
@@ -113,7 +115,9 @@ internal sealed class Machine(string name, CrontabWorld world)
     public void LosePower()
     {
         Crash();
-        (local, member, boot) = (null, null, boot + 1);
+        local = null;
+member = null;
+boot = boot + 1;
     }
 
     public void SetOnline(bool isOnline)

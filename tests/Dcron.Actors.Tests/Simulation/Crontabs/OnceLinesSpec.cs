@@ -118,7 +118,8 @@ public sealed class OnceLinesSpec : IDisposable
     [Fact]
     public void A_node_can_declare_only_its_own_lines_and_only_crontab_fields()
     {
-        var (once, plain) = (Old.ToWatchedLine("a").DeclaredJob, (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob);
+        var once = Old.ToWatchedLine("a").DeclaredJob;
+var plain = (Old with { IsOnce = false }).ToWatchedLine("b").DeclaredJob;
 
         Assert.Null(WatchedJobs.SanitizeDeclaration(plain, "a"));
         Assert.Null(WatchedJobs.SanitizeDeclaration(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a"));

@@ -40,7 +40,8 @@ public sealed class PlainLinesSpec : IDisposable
     [Fact]
     public void Even_a_renamed_line_repeats_nothing_when_a_reboot_sets_the_clock_back()
     {
-        var (a, renamed) = (world.AddMachine("a", Tick), Tick with { Name = "renamed" });
+        var a = world.AddMachine("a", Tick);
+var renamed = Tick with { Name = "renamed" };
         world.Run(30);
         a.LosePower();
         a.ClockError = TimeSpan.FromSeconds(-25);

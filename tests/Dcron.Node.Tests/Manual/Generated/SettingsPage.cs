@@ -84,7 +84,8 @@ internal static partial class SettingsPage
     {
         if (InlineSection().Match(line) is not { Success: true } section) return [(line.Split(" = ")[0], line.Split(" = ", 2)[1])];
 
-        var (name, body) = (section.Groups["name"].Value, section.Groups["body"].Value.Trim());
+        var name = section.Groups["name"].Value;
+var body = section.Groups["body"].Value.Trim();
         return body.Length == 0 ? [(name, "{}")] : body.Split(", ").SelectMany(ParseAssignments).Select(inner => ($"{name}.{inner.Key}", inner.Value));
     }
 

@@ -20,7 +20,8 @@ internal sealed class Container : IAsyncDisposable
     {
         spec = JsonNode.Parse(File.ReadAllText(Path.Combine(bundle, "config.json")))!;
         spec["root"] = new JsonObject { ["path"] = Path.Combine(bundle, "rootfs"), ["readonly"] = true };
-        var (process, mounts) = (spec["process"]!.AsObject(), spec["mounts"]!.AsArray());
+        var process = spec["process"]!.AsObject();
+var mounts = spec["mounts"]!.AsArray();
         process["terminal"] = false;
         process["capabilities"] = new JsonObject();
         if (user is not null) process["user"] = new JsonObject { ["uid"] = user, ["gid"] = user };

@@ -42,7 +42,8 @@ public sealed partial class PluginSpec
         using var scratch = new Scratch(inMemory: true);
         var package = await BuiltPackages.FindPackageAsync($"{Name}.*.nupkg");
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("package"));
-        var (open, guarded) = (NextUrl(), NextUrl());
+        var open = NextUrl();
+var guarded = NextUrl();
         await using var etcd = StartEtcd(open, scratch.PathOf("open"));
         await using var withUsers = StartEtcd(guarded, scratch.PathOf("guarded"));
 

@@ -19,7 +19,8 @@ public sealed class BackupSpec : IDisposable
     [Fact]
     public async Task Restores_everything_to_other_stores_and_catches_up_only_on_request()
     {
-        var (today, backup) = (await Machine.GetCurrentReleaseAsync(), files.PathOf("backup.json"));
+        var today = await Machine.GetCurrentReleaseAsync();
+var backup = files.PathOf("backup.json");
         await using Store sqlite = await Store.StartAsync(Store.Sqlite), etcd = await Store.StartAsync(Store.Etcd);
         await using var postgres = await Store.StartAsync(Store.PostgreSql);
         await using Machine first = new("first", sqlite), second = new("second", etcd), third = new("third", postgres);

@@ -22,13 +22,17 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
     public async ValueTask InitializeAsync()
     {
         store = await Store.StartAsync(kind);
-        (a, b, c, worker) = (new("a", store), new("b", store), new("c", store), new("worker", store));
+        a = new("a", store);
+b = new("b", store);
+c = new("c", store);
+worker = new("worker", store);
     }
 
     [Fact]
     public async Task Rolling_upgrade_rollback_and_second_upgrade_lose_or_duplicate_no_run()
     {
-        var (old, today) = (await OldRelease.First.GetDirectoryAsync(), await Machine.GetCurrentReleaseAsync());
+        var old = await OldRelease.First.GetDirectoryAsync();
+var today = await Machine.GetCurrentReleaseAsync();
         await StartAsync(a, old, $"akka.cluster.seed-nodes={a.Seed}");
         await PutJobsAsync();
         await Task.WhenAll(StartAsync(b, old, NoApi), StartAsync(c, old, NoApi));

@@ -9,8 +9,12 @@ public sealed class SecondReleaseUpgradeSpec : IAsyncDisposable
     [Fact]
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_run()
     {
-        var (old, today) = (await OldRelease.Second.GetDirectoryAsync(), await Machine.GetCurrentReleaseAsync());
-        var (a, b, c, worker) = (cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[2], cluster.Worker);
+        var old = await OldRelease.Second.GetDirectoryAsync();
+var today = await Machine.GetCurrentReleaseAsync();
+        var a = cluster.Schedulers[0];
+var b = cluster.Schedulers[1];
+var c = cluster.Schedulers[2];
+var worker = cluster.Worker;
         await cluster.FormAsync(old);
         var from = Ticks.Now + 1;
 

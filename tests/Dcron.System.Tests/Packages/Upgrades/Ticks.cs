@@ -75,7 +75,9 @@ internal sealed class Ticks : IDisposable
     /// <param name="schedulers">All scheduler nodes. Requests go to the first.</param>
     public async Task StopNodeAsync(Machine machine, params Machine[] schedulers)
     {
-        var (today, asked, drain) = (await Machine.GetCurrentReleaseAsync(), schedulers[0], $"/api/nodes/{machine.Name}/drain");
+        var today = await Machine.GetCurrentReleaseAsync();
+var asked = schedulers[0];
+var drain = $"/api/nodes/{machine.Name}/drain";
         if (machine.Release != today || !schedulers.Any(other => other != machine && other.Release == today))
         {
             await asked.SendAsync(HttpMethod.Post, drain, "{}");

@@ -30,12 +30,17 @@ public abstract class TlsUpgrade(bool managedEtcd) : IAsyncLifetime
     [Fact]
     public async Task Rolling_upgrade_and_rollback_lose_or_duplicate_no_command_or_due_time()
     {
-        var (old, today) = (await OldRelease.Third.GetDirectoryAsync(), await Machine.GetCurrentReleaseAsync());
-        var (ticks, first, second, last) = (cluster.Ticks, cluster.Schedulers[0], cluster.Schedulers[1], cluster.Schedulers[^1]);
+        var old = await OldRelease.Third.GetDirectoryAsync();
+var today = await Machine.GetCurrentReleaseAsync();
+        var ticks = cluster.Ticks;
+var first = cluster.Schedulers[0];
+var second = cluster.Schedulers[1];
+var last = cluster.Schedulers[^1];
         await cluster.FormAsync(old, $"dcron.crontabs.file={ticks.WriteCrontab()}", "dcron.executor.return-grace=10m");
         await Until.TrueAsync("all crontab lines to run", () =>
             ticks.ReadDueTimes(Ticks.OnceLine).Count > 0 && cluster.Nodes.All(node => ticks.ReadDueTimes(Ticks.PerNodeLine, node).Count > 0));
-        var (throughout, acrossUpgrade) = (await StartCommandsAsync("throughout"), await StartCommandsAsync("upgrade"));
+        var throughout = await StartCommandsAsync("throughout");
+var acrossUpgrade = await StartCommandsAsync("upgrade");
         var from = Ticks.Now + 1;
 
         // This order makes each release schedule for the other release's API nodes and executors.

@@ -85,11 +85,13 @@ public sealed class BuildScriptSpec : IDisposable
 
     private async Task<string[]> RunAndReadCallLogAsync(string shell, IEnumerable<string> lines)
     {
-        var (notes, variables) = (scratch.PathOf(Path.GetFileName(shell)), PowerShell.OfflineVariables);
+        var notes = scratch.PathOf(Path.GetFileName(shell));
+var variables = PowerShell.OfflineVariables;
         // Clear inherited variables, which would hide that one of the scripts fails to set them.
         foreach (var name in Environment.GetEnvironmentVariables().Keys.Cast<string>())
             if (name.Split('_') is ["DCRON", ..] or ["DOTNET", not "ROOT", ..]) variables[name] = null;
-        (variables["NOTES"], variables["HOME"]) = (notes, scratch.Folder);
+        variables["NOTES"] = notes;
+variables["HOME"] = scratch.Folder;
         // Put the stub on PATH only inside the shell, because PowerShell itself needs the real dotnet to start.
         var path = shell == "bash" ? "PATH=$PWD/clone/bin:$PATH" : "$env:PATH = \"$PWD/clone/bin:$env:PATH\"";
         await new Command(shell, "-c", string.Join('\n', lines.Prepend(path))) { Folder = scratch.Folder, Variables = variables }.OutputAsync();

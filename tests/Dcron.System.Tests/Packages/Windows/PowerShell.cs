@@ -15,7 +15,8 @@ internal static class PowerShell
     public static Dictionary<string, string?> Install(Wine wine, string to)
     {
         var own = Path.GetDirectoryName(Directory.GetFiles(Folder, "pwsh.exe", SearchOption.AllDirectories).Single())!;
-        var (dcron, folder) = (wine.PathOf(Wine.InstallDirectory), Directory.CreateDirectory(wine.PathOf(to)).FullName);
+        var dcron = wine.PathOf(Wine.InstallDirectory);
+var folder = Directory.CreateDirectory(wine.PathOf(to)).FullName;
         string[] sources =
         [
             $"{own}/runtimes/win-x64/native", $"{own}/runtimes/win-x64/lib/netstandard1.6", $"{own}/runtimes/win/lib/net10.0", own, dcron,

@@ -69,8 +69,10 @@ public sealed class WindowsNode : IAsyncLifetime
     /// <returns>The execution ID.</returns>
     public async Task<string> StartJobAsync(object work, object? more = null)
     {
-        var (path, job) = ($"/api/jobs/job-{Interlocked.Increment(ref jobCount)}", JsonSerializer.SerializeToNode(more ?? new { })!);
-        (job["schedule"], job["work"]) = ("@manually", JsonSerializer.SerializeToNode(work));
+        var path = $"/api/jobs/job-{Interlocked.Increment(ref jobCount)}";
+var job = JsonSerializer.SerializeToNode(more ?? new { })!;
+        job["schedule"] = "@manually";
+job["work"] = JsonSerializer.SerializeToNode(work);
         job["work"]!["kind"] ??= "shell";
         await Until.SeenAsync($"{path} to be taken", () => Api.SendAsync(HttpMethod.Put, path, job.ToJsonString()), _ => true);
         return (string)JsonNode.Parse(await Api.SendAsync(HttpMethod.Post, path + "/run"))!["executionId"]!;

@@ -65,7 +65,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
     public async Task Loses_no_result_during_concurrent_writes_compaction_and_trimming(string kind)
     {
         await using var one = WithPacking(await OpenAsync(kind));
-        var (other, third) = (WithPacking(one.Rows), WithPacking(one.Rows));
+        var other = WithPacking(one.Rows);
+var third = WithPacking(one.Rows);
         var jobs = Enumerable.Range(0, 100).Select(i => JobId.Of($"job-{i}")).ToArray();
         var keep = new Dictionary<JobId, HistoryPolicy> { [jobs[0]] = new(2, null) };
         for (var second = 1; second <= 4; second++)

@@ -40,7 +40,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private static async Task<IEnumerable<object?>> ReadPagesAsync(int maxPages, Func<string?, Task<Page<RecordedExecution>>> read)
     {
-        var (lines, cursor) = (new List<object?>(), (string?)null);
+        var lines = new List<object?>();
+var cursor = (string?)null;
         do
         {
             var page = await read(cursor);
@@ -98,7 +99,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
     {
         var jobs = Jobs.Where(_ => random.Next(2) == 0)
             .ToDictionary(job => job, _ => new HistoryPolicy(Pick(0, 1, 4, 7, 10, 1_000), Pick<TimeSpan?>(null, TimeSpan.FromSeconds(100))));
-        var (now, most) = (RandomInstant(), Pick(3, 200));
+        var now = RandomInstant();
+var most = Pick(3, 200);
         return ApplyToBothAsync(async s =>
         {
             for (var left = jobs; left.Count > 0;) left = (await s.TrimAsync(left, now, most, default)).ToDictionary(job => job, job => jobs[job]);
@@ -113,7 +115,10 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private async Task CompareAsync(JobId job, bool acrossJobs)
     {
-        var (id, limit, from, to) = (ExecutionId.Scheduled(job, RandomDueTime()), Pick(3, 7, 100), RandomInstant().AddSeconds(-200), RandomInstant());
+        var id = ExecutionId.Scheduled(job, RandomDueTime());
+var limit = Pick(3, 7, 100);
+var from = RandomInstant().AddSeconds(-200);
+var to = RandomInstant();
         await AssertSameResultAsync(id, async s => (await s.FindAsync(id, default))?.Attempts.Cast<object?>() ?? []);
         await AssertSameResultAsync((job, limit), s => ReadPagesAsync(3, cursor => s.ListAsync(job, cursor, limit, default)));
         await AssertSameResultAsync((job, from, to), async s => Flatten(await s.ReadRangeAsync(job, from, to, default)));
@@ -140,7 +145,8 @@ internal sealed class TwinHistories(int seed, IExecutionStore rows, PackedHistor
 
     private async Task AssertSameResultAsync(object asked, Func<IExecutionStore, Task<IEnumerable<object?>>> read)
     {
-        var (wanted, found) = (await read(rows), await read(Pick(nodes)));
+        var wanted = await read(rows);
+var found = await read(Pick(nodes));
         foreach (var (one, other) in wanted.Append("the end").Zip(found.Append("the end")))
             if (!Equals(one, other)) Assert.Fail($"Seed {seed}, step {step}, {asked}:\nrows have  {one}\npacks have {other}");
     }

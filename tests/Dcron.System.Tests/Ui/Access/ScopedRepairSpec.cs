@@ -14,7 +14,8 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         (string Name, string Team, string? After)[] jobs = [("hr-secret", "hr", null), ("shop-load", "shop", "hr-secret"), ("shop-mail", "shop", "shop-load")];
         foreach (var (name, team, parent) in jobs)
         {
-            var (schedule, after) = (parent is null ? "@manually" : null, parent is null ? null : new { jobs = new[] { parent } });
+            var schedule = parent is null ? "@manually" : null;
+var after = parent is null ? null : new { jobs = new[] { parent } };
             var job = new { schedule, after, labels = new { team }, work = new { kind = "shell", command = "false" } };
             (await cluster.Admin.SendAsync(HttpMethod.Put, $"/api/jobs/{name}", JsonContent.Create(job))).AssertStatus(201);
         }

@@ -71,7 +71,8 @@ public sealed class ByHandSpec(UiCluster ui)
     [Fact]
     public async Task A_queued_backfill_is_partly_cancelled_and_appears_on_the_timeline()
     {
-        var (labels, day) = (new { pool = "warehouse" }, $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}");
+        var labels = new { pool = "warehouse" };
+var day = $"{TimeProvider.System.GetUtcNow().AddDays(-3):yyyy-MM-dd}";
         await Node.PutJobAsync("vacuum", new { schedule = "@manually", labels, work = new { kind = "shell", command = "sleep 600" } });
         var work = new { kind = "shell", command = "case $DCRON_DUE_TIME in *T10*) exit 1; esac" };
         await Node.PutJobAsync("stock", new { schedule = $"0 9-13 {day[^2..]} * *", labels, work });
