@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Hosting;
@@ -7,7 +6,6 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Settings;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim;
 

@@ -2,8 +2,6 @@ using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
 
 namespace Dcron.Actors;
 

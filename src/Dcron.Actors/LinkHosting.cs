@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Net;
 using Akka;
 using Akka.Actor;
@@ -10,9 +9,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors;
 

@@ -17,7 +17,6 @@ using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors;
 

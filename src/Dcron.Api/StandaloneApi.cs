@@ -2,7 +2,6 @@ using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Health;
-using Dcron.Contracts.Errors;
 using Dcron.Core.Findings;
 
 namespace Dcron.Api;

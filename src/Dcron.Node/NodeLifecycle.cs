@@ -6,7 +6,6 @@ using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Api.Ops;
 using Dcron.Application.Alerts;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;

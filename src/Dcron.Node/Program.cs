@@ -1,6 +1,5 @@
 using System.Text;
 using Dcron.Actors.Settings;
-using Dcron.Core.Work;
 using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

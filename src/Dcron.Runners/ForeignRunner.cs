@@ -1,4 +1,3 @@
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners;

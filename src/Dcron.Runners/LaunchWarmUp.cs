@@ -1,7 +1,5 @@
 using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 using Dcron.Core.Executor;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;

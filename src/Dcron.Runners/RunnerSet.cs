@@ -1,10 +1,8 @@
 using System.Collections.Frozen;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Connectors;
 using Dcron.Runners.Http;

@@ -1,6 +1,5 @@
 using Dcron.Api.Http;
 using Dcron.Api.SignIn;
-using Dcron.Core.Identity;
 using Dcron.Runners.Platform;
 using Dcron.Ui.Access;
 using Dcron.Ui.Changes;

@@ -1,8 +1,5 @@
 using System.Reflection;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
-using Dcron.Core.Identity;
 using Dcron.Ui.Access;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
@@ -50,7 +47,7 @@ public sealed partial class Routes : IDisposable
         }
         catch (RefusalException e)
         {
-            return new RouteData(typeof(NotAllowed), new Dictionary<string, object?> { [nameof(NotAllowed.Why)] = e.Message });
+            return new RouteData(typeof(Access.NotAllowed), new Dictionary<string, object?> { [nameof(Access.NotAllowed.Why)] = e.Message });
         }
     }
 

@@ -1,12 +1,9 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Access;
 

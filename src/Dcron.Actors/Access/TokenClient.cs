@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
 
 namespace Dcron.Actors.Access;
 

@@ -1,7 +1,5 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
 
 namespace Dcron.Actors.Access;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.AkkaInternals;
 

@@ -5,9 +5,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Alerts;
-using Dcron.Core.Backups;
-using Dcron.Core.Health;
 
 namespace Dcron.Actors.Alerts;
 

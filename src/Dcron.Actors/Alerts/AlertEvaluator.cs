@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Alerts;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Work;
 
 namespace Dcron.Actors.Alerts;
 

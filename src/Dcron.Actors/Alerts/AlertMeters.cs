@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Dcron.Core.Alerts;
 
 namespace Dcron.Actors.Alerts;
 

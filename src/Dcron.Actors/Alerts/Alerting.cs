@@ -1,6 +1,5 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Alerts;
 
 namespace Dcron.Actors.Alerts;
 

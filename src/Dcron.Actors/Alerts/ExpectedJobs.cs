@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Alerts;
 

@@ -1,10 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Alerts;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 

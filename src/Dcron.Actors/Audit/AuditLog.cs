@@ -1,7 +1,6 @@
 using System.Security.Cryptography;
 using Akka.Event;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;
 

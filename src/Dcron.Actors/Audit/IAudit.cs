@@ -1,5 +1,3 @@
-using Dcron.Core.Audit;
-
 namespace Dcron.Actors.Audit;
 
 /// <summary>Writes and reads the audit log on an API node. It performs no authorization.</summary>

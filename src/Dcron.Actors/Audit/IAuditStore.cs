@@ -1,5 +1,3 @@
-using Dcron.Core.Audit;
-
 namespace Dcron.Actors.Audit;
 
 /// <summary>Storage for the audit log, which several nodes may use concurrently. It initializes itself on first use.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Audit;
-
 namespace Dcron.Actors.Audit;
 
 /// <summary>Used when auditing is disabled. It sends no messages, so the node can share a cluster with releases that have no audit log.</summary>

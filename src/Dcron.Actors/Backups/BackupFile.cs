@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using Dcron.Actors.Wire;
-using Dcron.Core.Backups;
 
 namespace Dcron.Actors.Backups;
 

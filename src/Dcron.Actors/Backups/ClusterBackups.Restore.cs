@@ -1,13 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
-using Dcron.Core.Backups;
-using Dcron.Core.Channels;
 using Dcron.Core.Findings;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Backups;
 

@@ -1,15 +1,8 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Backups;
-using Dcron.Core.Calendars;
-using Dcron.Core.Health;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Backups;
 

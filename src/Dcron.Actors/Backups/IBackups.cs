@@ -1,5 +1,3 @@
-using Dcron.Core.Backups;
-
 namespace Dcron.Actors.Backups;
 
 /// <summary>Backs up and restores a running cluster. Calls throw <see cref="BackupRefusedException"/>, or fail if no scheduler is available.</summary>

@@ -4,7 +4,6 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
 using Dcron.Core.Changes;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Changes;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Changes;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Changes;
 

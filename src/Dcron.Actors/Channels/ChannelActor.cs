@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Backups;
-using Dcron.Core.Channels;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Channels;
 

@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Channels;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Channels;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Channels;
 
 namespace Dcron.Actors.Channels;
 

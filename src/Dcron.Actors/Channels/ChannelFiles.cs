@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Wire;
-using Dcron.Core.Channels;
 using Dcron.Runners.Platform;
 using Microsoft.Extensions.Logging;
 

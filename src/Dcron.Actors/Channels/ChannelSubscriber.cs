@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Dcron.Core.Channels;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Channels;
 

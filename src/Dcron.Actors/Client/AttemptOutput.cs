@@ -3,7 +3,6 @@ using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Client;
 

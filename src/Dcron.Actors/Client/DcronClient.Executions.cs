@@ -1,10 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Alerts;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.History;
 
 namespace Dcron.Actors.Client;
 

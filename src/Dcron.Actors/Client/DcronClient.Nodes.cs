@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Health;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Client;
 

@@ -1,19 +1,8 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Alerts;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Client;
 

@@ -1,12 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Calendars;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Client;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Actors.ClusterState;
 
 /// <summary>Tracks which partitions have yet to record the latest version of a cluster-wide rule, when to resend it, and which requests wait for all of them.</summary>

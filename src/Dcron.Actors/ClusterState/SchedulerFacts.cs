@@ -1,7 +1,5 @@
 using Akka.Event;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Links;
-using Dcron.Core.Membership;
 
 namespace Dcron.Actors.ClusterState;
 

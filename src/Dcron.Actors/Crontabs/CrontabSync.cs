@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Wire;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Crontabs;
 

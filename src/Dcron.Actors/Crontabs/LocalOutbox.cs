@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dcron.Actors.Wire;
-using Dcron.Core.Jobs;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;

@@ -1,15 +1,9 @@
-using System.Collections.Immutable;
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Crontabs;
 

@@ -7,9 +7,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Settings;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Crontabs;
 

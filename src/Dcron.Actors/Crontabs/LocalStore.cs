@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Jobs;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Crontabs;

@@ -3,8 +3,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Settings;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Membership;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;

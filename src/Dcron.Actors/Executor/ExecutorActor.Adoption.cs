@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
 using Akka.Event;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Shell.Shim;
 

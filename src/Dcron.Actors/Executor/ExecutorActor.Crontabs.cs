@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

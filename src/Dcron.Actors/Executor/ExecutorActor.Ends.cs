@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.Executor;
 
 // Stopping attempts early, on an order or by their job's overlap policy.

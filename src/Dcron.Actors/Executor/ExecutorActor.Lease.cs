@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Settings;
-using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

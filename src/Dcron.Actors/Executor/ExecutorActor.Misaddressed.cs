@@ -1,5 +1,4 @@
 using Akka.Event;
-using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

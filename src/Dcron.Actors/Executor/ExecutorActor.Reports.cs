@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,8 +1,5 @@
 using Akka.Event;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Health;
 
 namespace Dcron.Actors.Executor;
 

@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Settings;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;
 

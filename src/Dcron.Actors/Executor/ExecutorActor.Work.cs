@@ -1,7 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-
 namespace Dcron.Actors.Executor;
 
 // Starting attempts and recording their results.

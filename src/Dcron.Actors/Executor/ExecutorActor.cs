@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Executor.Copies;
@@ -8,10 +7,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 using Dcron.Runners;
 using Dcron.Runners.Platform;
 

@@ -5,9 +5,6 @@ using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;

@@ -1,13 +1,8 @@
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Output;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;

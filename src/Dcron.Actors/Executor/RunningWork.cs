@@ -2,8 +2,6 @@ using System.Collections.Concurrent;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;

@@ -7,7 +7,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Health;
 
 namespace Dcron.Actors.Health;
 

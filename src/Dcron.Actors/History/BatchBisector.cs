@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.History;
 
 /// <summary>Reduces the batches of one write to one record per attempt and per skip. Not thread-safe.</summary>

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Definitions;
 
 namespace Dcron.Actors.History;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.History;
 
 /// <summary>Ranks records of the same attempt by reliability. Records can arrive late, twice and out of order: a node that was presumed lost may report after all, or a sender may resend a record after dropping its output.</summary>

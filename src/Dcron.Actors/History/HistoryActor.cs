@@ -3,10 +3,6 @@ using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.History;
 
 namespace Dcron.Actors.History;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 

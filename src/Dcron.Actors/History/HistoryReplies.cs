@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
 using System.Text;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Actors.History;
 

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.History.Packs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 

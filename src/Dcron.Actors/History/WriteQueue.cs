@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
 

@@ -6,9 +6,6 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
-using Dcron.Core.Updates;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Links;

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Links;
 
 namespace Dcron.Actors.Links;
 

@@ -5,8 +5,6 @@ using Akka.Remote;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Membership;
 

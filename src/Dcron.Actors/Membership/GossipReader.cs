@@ -1,8 +1,6 @@
 using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Membership;
 

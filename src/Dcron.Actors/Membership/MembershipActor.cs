@@ -4,8 +4,6 @@ using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 using static Dcron.Actors.Nodes.ClusterMembers;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
-using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Membership;
 

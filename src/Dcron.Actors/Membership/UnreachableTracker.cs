@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Membership;
 

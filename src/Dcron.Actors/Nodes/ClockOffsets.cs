@@ -1,5 +1,3 @@
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Nodes;
 
 /// <summary>Estimates how far each executor's clock is ahead of this node's, from lease pulses. Network delay makes the sender's clock look slow, never fast, so the highest recent sample is the most accurate.</summary>

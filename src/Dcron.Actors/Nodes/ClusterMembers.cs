@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 

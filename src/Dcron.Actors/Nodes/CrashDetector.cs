@@ -3,8 +3,6 @@ using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;

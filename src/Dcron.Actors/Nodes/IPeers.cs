@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 

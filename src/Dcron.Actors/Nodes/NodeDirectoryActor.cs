@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -6,9 +5,6 @@ using Akka.Event;
 using Akka.Util;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
-using Dcron.Core.Updates;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;

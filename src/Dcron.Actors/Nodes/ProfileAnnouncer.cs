@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 

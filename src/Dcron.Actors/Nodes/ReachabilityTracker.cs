@@ -1,6 +1,5 @@
 using Akka.Cluster;
 using Dcron.Actors.AkkaInternals;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
 

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;

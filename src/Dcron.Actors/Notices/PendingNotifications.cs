@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Notices;
 

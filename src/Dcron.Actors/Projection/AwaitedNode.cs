@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>A disconnected node whose commands may still be running. After its removal from the cluster, only its attempts refer to it.</summary>

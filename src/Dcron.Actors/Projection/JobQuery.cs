@@ -1,7 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>Filter and sort order for a job list. Null filters are ignored.</summary>

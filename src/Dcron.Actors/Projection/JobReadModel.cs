@@ -1,8 +1,5 @@
 using System.Collections;
 using System.Collections.Concurrent;
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 

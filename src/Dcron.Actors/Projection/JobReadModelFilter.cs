@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 

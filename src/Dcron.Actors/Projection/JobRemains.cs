@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>A job's executions that its view does not include.</summary>

@@ -1,7 +1,4 @@
 using Dcron.Core.Connectors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;
 

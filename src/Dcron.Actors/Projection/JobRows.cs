@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Projection;
 
 /// <summary>Keeps each job's next due time in the future. The scheduler sends a job only when it changes, and a due time can pass without a change if it was skipped in advance or is waiting for a node.</summary>

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
-using Dcron.Core.Access;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Protocol;
 

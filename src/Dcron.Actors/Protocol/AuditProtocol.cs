@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Audit;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>API node to the audit actor of any scheduler node. Answered by an empty <see cref="AuditAnswer"/> once it is durable.</summary>

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Protocol;
 

@@ -1,6 +1,3 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to scheduler: place no new attempts on the node, and revoke its pending ones. Answered by <see cref="DrainAnswer"/>.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Part of a partition's snapshot: an execution that ended shortly before.</summary>

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a history actor: executions of a job, newest due time first, without output; answered by <see cref="ExecutionsListed"/> or <see cref="HistoryFailed"/>.</summary>

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Protocol;
 

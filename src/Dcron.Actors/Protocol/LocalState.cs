@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>A node's on-disk state for its per-node crontab lines. It is flushed before anything starts.</summary>

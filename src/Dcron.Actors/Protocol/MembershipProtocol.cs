@@ -1,7 +1,3 @@
-using Dcron.Core.Executor;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Node to the membership actors of scheduler nodes: asks whether the sender is a member. Only an actor that belongs to a cluster answers, with <see cref="MembershipSaid"/>.</summary>

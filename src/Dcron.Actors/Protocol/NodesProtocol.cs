@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a node directory; answered by <see cref="NodesShown"/>.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to a node's output actor: read an attempt's output from a byte offset. Answered by <see cref="OutputRead"/>.</summary>

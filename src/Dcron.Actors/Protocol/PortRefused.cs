@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Protocol;
 

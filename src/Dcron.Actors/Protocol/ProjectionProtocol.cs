@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Projection to the scheduler, which forwards it to every partition: subscribe to job changes. Answered by a <see cref="JobsUpdate"/> at once and after each change. The subscription expires unless it is renewed.</summary>

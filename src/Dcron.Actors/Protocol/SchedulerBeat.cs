@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>The scheduler's heartbeat, sent every second to the watchdogs of all scheduler nodes.</summary>

@@ -1,13 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>One journal entry of a partition: all events that were persisted together.</summary>

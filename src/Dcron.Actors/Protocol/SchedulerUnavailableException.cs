@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>The scheduler or history did not respond in time. The command may or may not have been executed.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Core.Health;
 
 namespace Dcron.Actors.Protocol;
 

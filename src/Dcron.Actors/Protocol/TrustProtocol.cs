@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Trust;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Sent periodically by every node to the trust actor. Answered by the <see cref="ClusterTrust"/> as soon as a newer version exists.</summary>

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.AkkaInternals.Frames;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;
 

@@ -2,8 +2,6 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Authentication;
 using Dcron.Actors.Trust;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;
 

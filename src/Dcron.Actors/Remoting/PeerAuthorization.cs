@@ -1,9 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Actors.AkkaInternals.Frames;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Remoting;
 

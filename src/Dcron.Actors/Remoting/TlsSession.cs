@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Dcron.Actors.Trust;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Remoting;
 

@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Alerts;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,12 +1,6 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>The job dependency graph across all partitions. Only the scheduler sees all of it, so it rejects dependency cycles and informs the partitions of each job's dependents.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.AkkaInternals;
@@ -6,9 +5,6 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 

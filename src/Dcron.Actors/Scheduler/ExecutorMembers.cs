@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Scheduler;
 
 // Messages about job dependencies between the scheduler and its partitions. They never leave the node, so they have no serializer.

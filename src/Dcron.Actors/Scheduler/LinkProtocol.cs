@@ -1,12 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;

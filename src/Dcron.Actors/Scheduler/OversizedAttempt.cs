@@ -1,6 +1,4 @@
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 
 namespace Dcron.Actors.Scheduler;
 

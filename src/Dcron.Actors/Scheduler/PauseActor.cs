@@ -4,8 +4,6 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Backups;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -2,8 +2,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 

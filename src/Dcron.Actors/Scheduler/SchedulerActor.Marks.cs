@@ -1,8 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 

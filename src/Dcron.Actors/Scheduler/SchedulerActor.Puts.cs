@@ -1,9 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,7 +1,6 @@
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

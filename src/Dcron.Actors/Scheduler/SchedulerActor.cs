@@ -9,13 +9,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
-using Dcron.Core.Backups;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Links;
-using Dcron.Core.Membership;
-using Dcron.Core.Rules;
-using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler;
 

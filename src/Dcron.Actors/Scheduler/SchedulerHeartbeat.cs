@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
 

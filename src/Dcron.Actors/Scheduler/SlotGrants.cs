@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>Executors that are shutting down gracefully, or have done so. A stopping node takes no new work and cannot be replaced yet, so that time does not count as an absence of the node.</summary>

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Configuration;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;

@@ -1,7 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Settings;

@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Telemetry;
 

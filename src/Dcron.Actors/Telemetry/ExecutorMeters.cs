@@ -1,5 +1,4 @@
 using System.Diagnostics.Metrics;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,6 +1,4 @@
 using System.Diagnostics.Metrics;
-using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Telemetry;
 

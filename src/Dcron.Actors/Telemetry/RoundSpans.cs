@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Telemetry;
 
 /// <summary>The scheduler's spans for one partition round. They are collected during the round, and emitted once its events are durable.</summary>

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,5 +1,4 @@
 using System.Security.Cryptography.X509Certificates;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 

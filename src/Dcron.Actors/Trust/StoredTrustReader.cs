@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 

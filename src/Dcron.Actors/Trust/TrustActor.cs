@@ -5,8 +5,6 @@ using Akka.Event;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 

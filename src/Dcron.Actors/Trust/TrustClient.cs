@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
 

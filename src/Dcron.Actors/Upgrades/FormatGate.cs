@@ -1,4 +1,3 @@
-using Dcron.Core.Nodes;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Watchdog;
 

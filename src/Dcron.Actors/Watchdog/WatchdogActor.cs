@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Watchdog;
 

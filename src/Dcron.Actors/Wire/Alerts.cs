@@ -1,5 +1,3 @@
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

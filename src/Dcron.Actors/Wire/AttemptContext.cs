@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;

@@ -1,9 +1,3 @@
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
-using Dcron.Core.Backups;
-using Dcron.Core.Channels;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

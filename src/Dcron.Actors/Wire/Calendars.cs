@@ -1,8 +1,5 @@
 using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Calendars;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Channels;
-
 namespace Dcron.Actors.Wire;
 
 // Managed notification channels.

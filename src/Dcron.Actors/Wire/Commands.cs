@@ -1,7 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

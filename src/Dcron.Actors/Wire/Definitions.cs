@@ -1,8 +1,4 @@
 using Dcron.Core.Connectors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
-using Dcron.Core.Work;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Jobs;
 using Google.Protobuf.Collections;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;

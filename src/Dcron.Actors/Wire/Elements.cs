@@ -1,19 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
-using Dcron.Core.Audit;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Links;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Trust;
-using Dcron.Core.Work;
 using Google.Protobuf.Collections;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Links;
 using Google.Protobuf;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;

@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Jobs;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;

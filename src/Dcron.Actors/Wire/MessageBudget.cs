@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Actors.Wire;
 
 /// <summary>Counts the encoded bytes of one message while it is filled. It accepts the first item of any size, so a sender always makes progress.</summary>

@@ -1,11 +1,4 @@
 using Dcron.Actors.Wire.Ends;
-using Dcron.Core.Alerts;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Updates;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;

@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,7 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Membership;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

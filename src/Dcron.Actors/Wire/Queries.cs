@@ -1,6 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.History;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

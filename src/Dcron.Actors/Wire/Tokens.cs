@@ -1,8 +1,5 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Google.Protobuf;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;

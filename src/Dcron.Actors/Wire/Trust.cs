@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Trust;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,4 +1,3 @@
-using Dcron.Core.Updates;
 using static Dcron.Actors.Wire.Values;
 using Kind = Dcron.Actors.Wire.Proto.Update.KindOneofCase;
 

@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Riok.Mapperly.Abstractions;

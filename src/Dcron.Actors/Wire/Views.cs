@@ -1,8 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

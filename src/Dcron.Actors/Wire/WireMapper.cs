@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

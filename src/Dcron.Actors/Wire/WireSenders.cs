@@ -1,21 +1,6 @@
 using System.Collections.Frozen;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
-using Dcron.Core.Backups;
 using Dcron.Core.Changes;
-using Dcron.Core.Channels;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Health;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Trust;
-using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Wire;
 

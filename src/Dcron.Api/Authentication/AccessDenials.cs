@@ -1,6 +1,5 @@
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Authentication;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Identity;
-
 namespace Dcron.Api.Authentication;
 
 /// <summary>The result of checking a request's credentials: a caller, or the reason for rejection.</summary>

@@ -2,7 +2,6 @@ using System.Net;
 using Dcron.Actors.Access;
 using Dcron.Application.Access;
 using Dcron.Core.Access;
-using Dcron.Core.Identity;
 using Dcron.Core.Trust;
 
 namespace Dcron.Api.Authentication;

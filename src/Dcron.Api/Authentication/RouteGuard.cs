@@ -2,7 +2,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Client;
-using Dcron.Contracts.Errors;
 using Microsoft.AspNetCore.RateLimiting;
 
 namespace Dcron.Api.Authentication;

@@ -1,9 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Api.Http;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Api.Description;

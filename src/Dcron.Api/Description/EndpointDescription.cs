@@ -1,5 +1,4 @@
 using Dcron.Api.Http;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Description;
 

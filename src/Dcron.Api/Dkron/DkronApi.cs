@@ -5,7 +5,6 @@ using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Migration;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 

@@ -4,8 +4,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
 using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Dkron;

@@ -2,7 +2,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 

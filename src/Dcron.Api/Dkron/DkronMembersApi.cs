@@ -4,8 +4,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Nodes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Dkron;

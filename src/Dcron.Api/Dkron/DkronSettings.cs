@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Api.Dkron;
 
 /// <summary>Node settings that the Dkron API needs.</summary>

@@ -1,6 +1,5 @@
 using Dcron.Api.Http;
 using Dcron.Application.Access;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Dkron;
 

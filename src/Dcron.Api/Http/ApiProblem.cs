@@ -1,5 +1,3 @@
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Channels;
 

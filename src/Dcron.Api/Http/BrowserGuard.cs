@@ -1,5 +1,4 @@
 using System.Net;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Http;
 

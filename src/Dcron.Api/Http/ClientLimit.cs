@@ -1,6 +1,5 @@
 using System.Net;
 using System.Threading.RateLimiting;
-using Dcron.Contracts.Errors;
 using Microsoft.AspNetCore.RateLimiting;
 using Microsoft.Extensions.Options;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Dcron.Core.Trust;
 using Microsoft.AspNetCore.DataProtection;

@@ -2,8 +2,6 @@ using System.Buffers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Documents;
 
 namespace Dcron.Api.Http;
 

@@ -1,6 +1,4 @@
 using System.Globalization;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Jobs;
 using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;

@@ -2,7 +2,6 @@ using System.Buffers;
 using System.Text.Json;
 using System.Text.Unicode;
 using Dcron.Application.Dkron;
-using Dcron.Contracts.Errors;
 using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;

@@ -1,5 +1,3 @@
-using Dcron.Core.Identity;
-
 namespace Dcron.Api.Http;
 
 /// <summary>The permission that a route or page requires. If there are several, the last applies. With authentication enabled, a route without one is rejected.</summary>

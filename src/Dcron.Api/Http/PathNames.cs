@@ -1,5 +1,3 @@
-using Dcron.Contracts.Errors;
-
 namespace Dcron.Api.Http;
 
 /// <summary>Parses names in a request path. Each method returns the error to send, or null if the name is valid.</summary>

@@ -1,6 +1,4 @@
 using Dcron.Actors.Client;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Jobs;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 

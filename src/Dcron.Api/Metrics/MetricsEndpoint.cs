@@ -3,7 +3,6 @@ using Dcron.Actors.Projection;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
-using Dcron.Core.Identity;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 

@@ -2,9 +2,6 @@ using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Alerts;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Native;
 

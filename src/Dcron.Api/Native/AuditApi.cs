@@ -5,10 +5,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Native.Bulk;
 using Dcron.Application.Audit;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Audit;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

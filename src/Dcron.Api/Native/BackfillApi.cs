@@ -3,10 +3,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Jobs;
-using Dcron.Contracts.Errors;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

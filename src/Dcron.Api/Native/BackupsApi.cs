@@ -2,9 +2,6 @@ using Dcron.Actors.Backups;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Backups;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;

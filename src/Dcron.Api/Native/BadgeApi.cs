@@ -4,10 +4,7 @@ using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Health;
 using Dcron.Core.Causes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Findings;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

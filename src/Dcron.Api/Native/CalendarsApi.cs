@@ -1,15 +1,9 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Calendars;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Microsoft.Net.Http.Headers;
 

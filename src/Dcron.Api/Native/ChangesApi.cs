@@ -2,9 +2,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Changes;
-using Dcron.Contracts.Errors;
 using Dcron.Core.Changes;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

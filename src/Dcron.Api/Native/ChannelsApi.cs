@@ -3,12 +3,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Managed;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Channels;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

@@ -4,8 +4,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Jobs;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

@@ -4,9 +4,6 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Jobs;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

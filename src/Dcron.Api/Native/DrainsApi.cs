@@ -1,7 +1,6 @@
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Nodes;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Api.Native;
 

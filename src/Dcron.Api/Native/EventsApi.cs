@@ -3,7 +3,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Events;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

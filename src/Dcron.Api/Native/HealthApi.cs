@@ -5,7 +5,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Health;
 using Dcron.Core.Findings;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

@@ -2,10 +2,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

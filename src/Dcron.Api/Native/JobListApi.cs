@@ -3,9 +3,6 @@ using Dcron.Actors.Projection;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

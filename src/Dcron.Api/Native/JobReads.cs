@@ -2,7 +2,6 @@ using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native;
 

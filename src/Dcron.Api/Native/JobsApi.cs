@@ -5,11 +5,6 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;

@@ -2,10 +2,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
 using Dcron.Application.Nodes;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

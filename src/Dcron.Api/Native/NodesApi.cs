@@ -4,8 +4,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Api.Http;
-using Dcron.Contracts.Errors;
 using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text.Json;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 
 namespace Dcron.Api.Native;

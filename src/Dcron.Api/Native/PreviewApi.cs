@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Dcron.Actors.Client;
@@ -7,11 +6,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Native;

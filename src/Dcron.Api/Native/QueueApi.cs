@@ -1,8 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

@@ -2,8 +2,6 @@ using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

@@ -9,8 +9,6 @@ using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Audit;
 using Dcron.Application.RunReports;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 using Dcron.Core.RunReports;
 using Dcron.Core.Schedules;
 

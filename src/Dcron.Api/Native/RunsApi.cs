@@ -4,10 +4,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Jobs;
 using Dcron.Application.RunReports;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;

@@ -1,11 +1,7 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 

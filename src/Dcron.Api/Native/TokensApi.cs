@@ -2,10 +2,7 @@ using System.Text.Json;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Access;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

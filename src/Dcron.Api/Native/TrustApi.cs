@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Nodes;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
 

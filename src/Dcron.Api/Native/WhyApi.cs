@@ -3,9 +3,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Health;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Findings;
-using Dcron.Core.History;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;

@@ -2,7 +2,6 @@ using Dcron.Actors.Client;
 using Dcron.Application.Events;
 using Dcron.Application.Nodes;
 using Dcron.Core.Health;
-using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 using Dcron.Core.Updates;
 

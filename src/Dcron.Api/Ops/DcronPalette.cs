@@ -5,10 +5,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Errors;
 using Dcron.Application.Jobs;
 using Dcron.Application.Nodes;
-using Dcron.Core.Definitions;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Ops;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Application.Nodes;
-using Dcron.Core.Definitions;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Ops;

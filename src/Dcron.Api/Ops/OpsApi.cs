@@ -6,9 +6,6 @@ using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Application.Nodes;
-using Dcron.Contracts.Errors;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Application.Dkron;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 

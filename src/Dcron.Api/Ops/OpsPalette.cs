@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
 

@@ -1,7 +1,6 @@
 using System.Net.Security;
 using System.Security.Cryptography.X509Certificates;
 using Dcron.Api.Authentication;
-using Dcron.Core.Identity;
 using Dcron.Core.Trust;
 
 namespace Dcron.Api.SignIn;

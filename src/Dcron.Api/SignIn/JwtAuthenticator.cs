@@ -1,6 +1,5 @@
 using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
-using Dcron.Core.Identity;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

@@ -1,6 +1,5 @@
 using Dcron.Api.Http;
 using Dcron.Application.Access;
-using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Authentication;
 using Microsoft.AspNetCore.Authentication.OpenIdConnect;
 using Microsoft.Extensions.Options;

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
-
 namespace Dcron.Api.SignIn;
 
 /// <summary>The role that a group's members receive.</summary>

@@ -1,6 +1,4 @@
-using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
-using Dcron.Core.Documents;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Views;

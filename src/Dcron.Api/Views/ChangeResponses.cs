@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Changes;
 
 namespace Dcron.Api.Views;

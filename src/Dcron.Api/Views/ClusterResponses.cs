@@ -1,5 +1,4 @@
 using Dcron.Actors.Projection;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;

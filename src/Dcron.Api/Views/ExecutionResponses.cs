@@ -1,7 +1,4 @@
-using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Views;

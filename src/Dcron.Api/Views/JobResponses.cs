@@ -1,9 +1,4 @@
 using System.Text.Json;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Views;
 

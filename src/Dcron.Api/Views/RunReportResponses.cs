@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Application.RunReports;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Alerts;
 using Dcron.Core.RunReports;
 

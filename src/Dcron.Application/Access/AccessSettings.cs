@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Net;
-using Dcron.Core.Access;
 
 namespace Dcron.Application.Access;
 

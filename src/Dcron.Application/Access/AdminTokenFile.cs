@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Access;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;

@@ -1,10 +1,6 @@
 using Dcron.Actors.Access;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Access;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Dcron.Actors.Access;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Dcron.Actors.Changes;
 using Dcron.Core.Changes;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 

@@ -1,6 +1,3 @@
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Access;
 
 // Run charts. The history counts by job name, so a label-restricted caller's chart is assembled job by job.

@@ -1,7 +1,5 @@
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 

@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Calendars;
 using Dcron.Core.Health;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Access;
 

@@ -1,10 +1,5 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Access;
 

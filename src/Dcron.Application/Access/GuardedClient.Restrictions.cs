@@ -1,6 +1,3 @@
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Access;
 
 // Enforces the configured restrictions. With the default settings, this sends no requests.

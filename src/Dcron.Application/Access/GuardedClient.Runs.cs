@@ -1,10 +1,4 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
-using Dcron.Core.Access;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 

@@ -2,15 +2,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Access;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 

@@ -1,5 +1,4 @@
 using Dcron.Actors.Projection;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 

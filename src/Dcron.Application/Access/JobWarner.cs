@@ -1,13 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 

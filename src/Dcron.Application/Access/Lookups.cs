@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Access;
 

@@ -1,14 +1,7 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Application.Dkron;
 using Dcron.Core.Connectors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Executions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Access;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dcron.Actors.Access;
-using Dcron.Core.Access;
 using Dcron.Core.Trust;
 using Dcron.Runners.Platform;
 

@@ -1,10 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Access;
 

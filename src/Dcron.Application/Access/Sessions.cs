@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Access;
-using Dcron.Core.Access;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Access;
 

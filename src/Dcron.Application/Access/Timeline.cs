@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Access;
 

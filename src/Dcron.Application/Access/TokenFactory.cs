@@ -1,6 +1,4 @@
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Access;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;

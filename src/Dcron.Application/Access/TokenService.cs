@@ -1,9 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Access;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;

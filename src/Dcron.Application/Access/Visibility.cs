@@ -1,11 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Projection;
-using Dcron.Core.Access;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Access;
 

@@ -1,6 +1,4 @@
 using Dcron.Contracts.Responses;
-using Dcron.Core.Alerts;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.Alerts;
 

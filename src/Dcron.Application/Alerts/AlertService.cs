@@ -1,11 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Alerts;
 using Dcron.Application.Access;
-using Dcron.Core.Alerts;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Alerts;
 

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Application.Webhooks;
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
 using MailKit.Security;
 using MimeKit;
 

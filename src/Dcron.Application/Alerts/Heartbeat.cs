@@ -1,7 +1,6 @@
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Primitives;
 using Dcron.Application.Alerts.Channels;
-using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 

@@ -1,8 +1,6 @@
 using System.Diagnostics.Metrics;
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
-using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Alerts;
 

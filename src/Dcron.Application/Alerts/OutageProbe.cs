@@ -5,8 +5,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Options;
 using Dcron.Core.Health;
-using Dcron.Core.History;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Alerts;
 

@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Application.Options;
-using Dcron.Core.Alerts;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Application.Alerts;

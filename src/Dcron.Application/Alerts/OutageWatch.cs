@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
-using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 

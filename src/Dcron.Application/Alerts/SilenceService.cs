@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Dcron.Actors.Alerts;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;

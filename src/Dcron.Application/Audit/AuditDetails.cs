@@ -1,13 +1,6 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
 using Dcron.Core.Audit;
 using Dcron.Core.Channels;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 

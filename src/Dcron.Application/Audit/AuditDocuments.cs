@@ -1,12 +1,6 @@
-using System.Collections.Immutable;
 using System.Text.Json.Nodes;
 using Dcron.Application.Access;
 using Dcron.Core.Audit;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 

@@ -3,8 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Audit;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;
 

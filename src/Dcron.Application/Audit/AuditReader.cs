@@ -1,8 +1,6 @@
 using Dcron.Actors.Audit;
 using Dcron.Application.Access;
 using Dcron.Core.Audit;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Audit;
 

@@ -1,8 +1,6 @@
 using Dcron.Actors.Backups;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Backups;
 

@@ -1,5 +1,4 @@
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 using Dcron.Core.Files;
 
 namespace Dcron.Application.Calendars;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text;
-using Dcron.Core.Calendars;
 using Ical.Net;
 using Ical.Net.CalendarComponents;
 using Ical.Net.DataTypes;

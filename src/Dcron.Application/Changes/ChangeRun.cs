@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Changes;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 

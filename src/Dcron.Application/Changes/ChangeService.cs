@@ -1,14 +1,9 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Changes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 

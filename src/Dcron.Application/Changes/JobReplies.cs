@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Changes;
 
 /// <summary>User-facing descriptions of replies to job commands.</summary>

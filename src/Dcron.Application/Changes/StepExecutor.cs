@@ -1,9 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Changes;
 

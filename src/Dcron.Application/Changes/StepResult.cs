@@ -1,6 +1,5 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 

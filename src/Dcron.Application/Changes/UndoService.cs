@@ -1,13 +1,8 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Changes;
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 

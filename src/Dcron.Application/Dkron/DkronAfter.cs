@@ -1,7 +1,4 @@
 using System.Xml;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using System.Web;
 using Dcron.Core.Connectors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Application.Dkron;
 

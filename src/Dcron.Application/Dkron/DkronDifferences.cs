@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Schedules;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>Migration notes on how a job behaves differently in Dcron than in Dkron.</summary>

@@ -1,8 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,9 +1,6 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Application.Dkron;
 

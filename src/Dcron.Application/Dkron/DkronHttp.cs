@@ -1,12 +1,8 @@
 using System.Collections.Frozen;
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>A job in Dkron's JSON format. Maps and lists keep their JSON nulls.</summary>

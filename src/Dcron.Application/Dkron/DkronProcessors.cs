@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Work;
 using Processors = System.Collections.Immutable.ImmutableSortedDictionary<string, System.Collections.Immutable.ImmutableSortedDictionary<string, string>>;
 
 namespace Dcron.Application.Dkron;

@@ -1,5 +1,4 @@
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Dkron;
 

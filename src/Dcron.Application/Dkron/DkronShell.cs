@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Dcron.Core.Definitions;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Globalization;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Dkron;
 

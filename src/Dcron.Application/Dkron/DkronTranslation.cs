@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 

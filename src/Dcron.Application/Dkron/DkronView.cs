@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Dkron;
 
 /// <summary>Presents a job in Dkron's format: derived from its definition, with the original spelling of a Dkron client where that still applies.</summary>

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Connectors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;
 

@@ -1,6 +1,3 @@
-using Dcron.Contracts.Errors;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Errors;
 
 /// <summary>A use case rejected the request. The message gives the reason, and each interface renders it in its own format.</summary>

@@ -2,7 +2,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
-using Dcron.Core.Jobs;
 using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;

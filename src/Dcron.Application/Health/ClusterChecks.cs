@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Findings;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 

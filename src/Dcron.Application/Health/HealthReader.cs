@@ -6,10 +6,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts.Managed;
-using Dcron.Core.Alerts;
-using Dcron.Core.Findings;
 using Dcron.Core.Health;
-using Dcron.Core.Identity;
 
 namespace Dcron.Application.Health;
 

@@ -1,5 +1,4 @@
 using Dcron.Contracts.Responses;
-using Dcron.Core.Findings;
 
 namespace Dcron.Application.Health;
 

@@ -1,7 +1,4 @@
 using Dcron.Application.Alerts.Managed;
-using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Health;
 

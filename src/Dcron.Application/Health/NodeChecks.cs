@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Executor;
-using Dcron.Core.Findings;
 using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 

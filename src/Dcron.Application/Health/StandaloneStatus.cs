@@ -1,6 +1,4 @@
 using Dcron.Application.Alerts;
-using Dcron.Core.Findings;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Health;
 

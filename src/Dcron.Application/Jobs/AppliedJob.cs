@@ -1,6 +1,3 @@
-using Dcron.Core.Calendars;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Application.Jobs;
 
 /// <summary>The result for one document of a bulk apply, or for one job that was pruned.</summary>

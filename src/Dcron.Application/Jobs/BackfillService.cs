@@ -1,10 +1,5 @@
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;
 

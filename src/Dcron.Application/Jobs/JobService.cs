@@ -2,11 +2,6 @@ using System.Text.Json;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Jobs;
 

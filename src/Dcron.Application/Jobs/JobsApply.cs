@@ -5,15 +5,6 @@ using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;
 

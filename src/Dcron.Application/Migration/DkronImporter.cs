@@ -1,11 +1,8 @@
-using System.Collections.Immutable;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Dkron;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Migration;
 

@@ -1,15 +1,9 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
 using Dcron.Application.Jobs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Migration;
 

@@ -1,13 +1,9 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Application.Options;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Identity;
-using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;

@@ -6,12 +6,7 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Definitions;
 using Dcron.Core.Health;
-using Dcron.Core.Identity;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Nodes;
 

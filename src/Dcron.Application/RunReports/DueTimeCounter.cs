@@ -1,9 +1,5 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

@@ -1,15 +1,9 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Audit;
-using Dcron.Core.Documents;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

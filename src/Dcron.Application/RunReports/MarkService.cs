@@ -1,10 +1,6 @@
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using Dcron.Core.Rules;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

@@ -2,8 +2,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Core.Jobs;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

@@ -1,11 +1,5 @@
 using Dcron.Actors.Client;
 using Dcron.Application.Access;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.RunReports;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Application.RunReports;
 

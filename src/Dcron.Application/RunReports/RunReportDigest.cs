@@ -5,8 +5,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Application.Audit;
 using Dcron.Core.Audit;
-using Dcron.Core.Jobs;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

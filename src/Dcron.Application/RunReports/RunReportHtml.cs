@@ -1,5 +1,4 @@
 using System.Net;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

@@ -1,13 +1,7 @@
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.RunReports;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.RunReports;
 

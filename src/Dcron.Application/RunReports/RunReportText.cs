@@ -1,5 +1,4 @@
 using Dcron.Core.Causes;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.RunReports;
 

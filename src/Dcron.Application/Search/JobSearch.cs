@@ -1,5 +1,4 @@
 using Dcron.Actors.Projection;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Search;
 

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Core.Causes;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Application.Search;
 

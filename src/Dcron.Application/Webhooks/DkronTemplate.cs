@@ -1,8 +1,6 @@
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.RegularExpressions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Application.Webhooks;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Application.Webhooks;
 
 /// <summary>A webhook's URL, payload and headers, from Dkron's settings.</summary>

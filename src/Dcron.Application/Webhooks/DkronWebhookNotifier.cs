@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
 using Dcron.Application.Notifications;
-using Dcron.Core.Executions;
 
 namespace Dcron.Application.Webhooks;
 

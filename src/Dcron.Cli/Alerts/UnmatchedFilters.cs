@@ -1,6 +1,4 @@
 using System.IO.Enumeration;
-using Dcron.Contracts.Client;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Alerts;
 

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Calendars;
 

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Changes;
 

@@ -3,8 +3,6 @@ using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Changes;
 
 namespace Dcron.Cli.Changes;

@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Changes;
 

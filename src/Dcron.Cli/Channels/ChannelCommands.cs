@@ -3,10 +3,7 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Channels;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Channels;
 

@@ -5,10 +5,7 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Login;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Channels;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Channels;
 

@@ -2,8 +2,6 @@ using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Cluster;
 

@@ -1,7 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Events;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Health;
 
 namespace Dcron.Cli.Cluster;

@@ -3,7 +3,6 @@ using Dcron.Cli.Api;
 using Dcron.Cli.Contexts;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 

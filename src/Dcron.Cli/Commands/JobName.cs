@@ -1,8 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Commands;
 

@@ -1,5 +1,4 @@
 using Dcron.Cli.Primitives;
-using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Commands;
 

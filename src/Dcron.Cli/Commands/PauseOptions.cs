@@ -1,7 +1,5 @@
 using System.CommandLine;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Commands;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 

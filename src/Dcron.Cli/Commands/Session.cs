@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
 using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Commands;

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 

@@ -2,9 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
-using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 

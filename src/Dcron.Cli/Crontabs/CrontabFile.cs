@@ -2,9 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 

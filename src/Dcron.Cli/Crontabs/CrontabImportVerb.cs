@@ -4,7 +4,6 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Crontabs;
 using Spectre.Console;
 
 namespace Dcron.Cli.Crontabs;

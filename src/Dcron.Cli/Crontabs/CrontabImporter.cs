@@ -2,11 +2,6 @@ using System.Collections.Concurrent;
 using System.Net;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Crontabs;
 

@@ -1,5 +1,4 @@
 using Dcron.Cli.Output;
-using Dcron.Core.Crontabs;
 
 namespace Dcron.Cli.Crontabs;
 

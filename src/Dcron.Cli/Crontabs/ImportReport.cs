@@ -2,9 +2,6 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
-using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Work;
 
 namespace Dcron.Cli.Crontabs;

@@ -1,7 +1,5 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Findings;
 using Dcron.Core.Nodes;
 

@@ -1,5 +1,3 @@
-using Dcron.Contracts.Responses;
-
 namespace Dcron.Cli.Executions;
 
 /// <summary>Formats the fields of an attempt for display.</summary>

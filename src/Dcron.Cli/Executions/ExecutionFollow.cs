@@ -2,8 +2,6 @@ using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Events;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 

@@ -3,7 +3,6 @@ using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 

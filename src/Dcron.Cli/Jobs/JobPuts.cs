@@ -1,8 +1,6 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 

@@ -3,8 +3,6 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 

@@ -2,10 +2,6 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Jobs;

@@ -1,6 +1,4 @@
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Jobs;

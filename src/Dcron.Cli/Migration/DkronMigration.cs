@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Migration;
 

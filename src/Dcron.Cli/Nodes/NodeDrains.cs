@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Nodes;

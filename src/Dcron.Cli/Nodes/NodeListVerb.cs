@@ -1,8 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;

@@ -1,6 +1,5 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;

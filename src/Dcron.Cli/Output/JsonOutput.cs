@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json;
-using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Output;
 

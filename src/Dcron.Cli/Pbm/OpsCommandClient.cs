@@ -1,6 +1,4 @@
 using Dcron.Cli.Commands;
-using Dcron.Contracts.Client;
-using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Pbm;
 

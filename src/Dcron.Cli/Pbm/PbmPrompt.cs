@@ -1,6 +1,5 @@
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Pbm;
 

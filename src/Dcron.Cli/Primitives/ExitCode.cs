@@ -1,5 +1,3 @@
-using Dcron.Contracts.Client;
-
 namespace Dcron.Cli.Primitives;
 
 /// <summary>The exit codes of <c>dcron</c>. Scripts depend on them, so never renumber them.</summary>

@@ -3,7 +3,6 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Crontabs;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.RunReports;
 

@@ -2,7 +2,6 @@ using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
-using Dcron.Contracts.Responses;
 using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Tokens;

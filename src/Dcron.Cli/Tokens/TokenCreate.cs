@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 
 namespace Dcron.Cli.Tokens;

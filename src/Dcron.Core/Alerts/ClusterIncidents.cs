@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Health;
 using Dcron.Core.Nodes;
 

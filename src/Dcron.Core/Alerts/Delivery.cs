@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Alerts;
 
 /// <summary>The numeric values are part of the wire and storage format: append only.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Alerts;
 
 /// <summary>Records that a channel was notified of a firing alert and has not received its recovery.</summary>

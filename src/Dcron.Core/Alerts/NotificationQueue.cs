@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Alerts;
 
 /// <summary>Keeps one receiver's pending notifications accurate and few. Before every dispatch, it drops superseded alerts and merges notifications that the rate limit would delay into a summary.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Alerts;
 
 /// <param name="To">As in <see cref="Delivery.To"/>.</param>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json.Serialization;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Changes;
 
 /// <summary>The effects that a change can have on a job's runs, most severe first. The API exposes these names.</summary>

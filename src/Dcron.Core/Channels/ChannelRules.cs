@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text;
 using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Channels;
 
 /// <summary>A notification channel that is stored in the cluster instead of a configuration file.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Connectors;
 
 /// <summary>A kind of <see cref="ConnectorWork"/>, with its fields other than <c>headers</c> and <c>tls</c>.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Crontabs;

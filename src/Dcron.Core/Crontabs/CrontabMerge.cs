@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Definitions;
 
 /// <summary>The line of a watched crontab that defines a job. Only nodes create, change and delete such jobs.</summary>

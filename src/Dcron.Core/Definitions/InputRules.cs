@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Connectors;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;

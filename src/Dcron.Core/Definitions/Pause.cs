@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Definitions;
 
 /// <param name="At">When the pause began.</param>

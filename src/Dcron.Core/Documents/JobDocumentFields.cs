@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Connectors;
 using Dcron.Core.Work;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Executions;
 
 /// <summary>The result of deleting output.</summary>

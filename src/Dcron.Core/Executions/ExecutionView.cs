@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Executions;
 
 /// <summary>An execution as shown to users. The scheduler supplies the current state, and <see cref="ExecutionFacts"/> adds the history.</summary>

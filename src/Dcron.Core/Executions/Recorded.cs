@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Executions;
 
 /// <summary>An execution as stored in the history.</summary>

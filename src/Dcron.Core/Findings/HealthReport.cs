@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Findings;
 
 /// <summary>The list of findings at one moment, in the order of the checks.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 

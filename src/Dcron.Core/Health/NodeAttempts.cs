@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Executions;
 
 namespace Dcron.Core.Health;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Health;
 
 /// <summary>Due work does not start on a node, or its results do not arrive. A node has at most one stall, with its most fundamental cause.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Health;
 
 /// <summary>The causes of a <see cref="Stall"/>. The names appear in the API and in metric labels, so released ones must not change.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;

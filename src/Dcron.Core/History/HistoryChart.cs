@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.History;
 
 /// <summary>Executions counted by due time, in steps of equal length.</summary>

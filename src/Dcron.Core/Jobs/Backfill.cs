@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Jobs;
 
 /// <summary>The progress of a requested run of past due times.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Jobs;
 
 /// <summary>Counts the executions that failed, timed out or were lost since the last success. Skips and kills change nothing.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Jobs;
 
 /// <summary>Detects consecutive overlaps. A single overlap is normal, but several in a row mean that the job hangs or never gets to finish.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Links;
 
 /// <summary>Tracks the scheduler nodes that must confirm a linked executor's lease: all that any of its gateways sees. The view of the latest term still counts after its connection breaks, so that a partitioned remnant of the cluster can never confirm alone.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Links;
 
 /// <summary>Gateway to executor: sent first on each connection, and whenever it changes. Addresses are host:port.</summary>

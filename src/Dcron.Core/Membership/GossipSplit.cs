@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Membership;
 
 /// <summary>Detects members that are alive and reachable but exchange no gossip. Akka ignores gossip from unknown members, so the split is permanent once the only node that knew both sides has died. The failure detector misses it, because nodes answer heartbeats from any sender.</summary>

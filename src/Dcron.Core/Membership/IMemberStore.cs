@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Membership;
 
 /// <summary>Stores a cluster's <see cref="MemberList"/> next to its shared journal. Every method throws if the store does not respond, in which case the operation may still have been applied.</summary>

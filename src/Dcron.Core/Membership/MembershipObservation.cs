@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Membership;
 
 /// <summary>One read of the membership data in the store. Times are from the node's own clock, which also advances while the machine is suspended.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Membership;
 
 /// <summary>An action that <see cref="MembershipCoordinator"/> asks its node to perform.</summary>

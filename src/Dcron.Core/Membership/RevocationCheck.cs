@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Membership;
 
 /// <summary>Decides when a node outside the cluster reads the revocations from the store. A node that was revoked while offline cannot learn that from its peers, because they reject its certificate.</summary>

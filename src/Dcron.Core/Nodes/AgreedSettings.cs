@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Settings that must be equal on all nodes of a role, because each node reads its own configuration and the active scheduler uses its own values.</summary>

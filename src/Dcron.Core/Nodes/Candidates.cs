@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>The nodes that were eligible for an execution, and why the others were not.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Safety checks for removing a node or handing over the active scheduler. Each returns an objection as a sentence, or null if the operation is safe.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>A node drain: the node accepts no new attempts and finishes its current ones.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Identifies one process of a node. A restarted node has a new incarnation.</summary>

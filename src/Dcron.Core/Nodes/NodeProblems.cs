@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron doctor</c>.</summary>

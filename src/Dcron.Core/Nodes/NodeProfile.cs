@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>A node's tags and agreed settings after a reload. They replace those in its roles or its link registration, which cannot change.</summary>

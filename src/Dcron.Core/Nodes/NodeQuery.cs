@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>A filter for nodes. A null criterion matches every node.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Encodes a node's roles, name, tags and settings as Akka role strings for gossip.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>The history of executor availability in one partition, used to explain later which nodes were candidates. All jobs share it: candidates are derived from it and the job's target, so nothing is stored per execution.</summary>

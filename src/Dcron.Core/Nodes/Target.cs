@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Nodes;
 
 /// <summary>Selects the nodes of a job: the required tags, and how many of the matching nodes to use.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Primitives;
 
 /// <summary>One page of a list.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Rules;
 
 /// <summary>Grants concurrency slots by priority, then start time, then name. It has no durable state: each new scheduler rebuilds it from the partitions' reports, and grants nothing until all of them have reported their running attempts.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Alerts;
 using Dcron.Core.Findings;
 using Dcron.Core.Jobs;

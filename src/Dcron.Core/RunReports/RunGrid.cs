@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.RunReports;
 
 /// <param name="Cells">One per column. A cell is null if the job was not due then, or its workflow has not reached it.</param>

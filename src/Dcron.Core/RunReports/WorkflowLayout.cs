@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.RunReports;
 
 /// <summary>A position in one layer of a workflow graph.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>The parent outcome that triggers a dependent job. The numbers are a wire contract: append only.</summary>

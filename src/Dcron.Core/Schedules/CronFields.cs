@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Cronos;
 
 namespace Dcron.Core.Schedules;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Warns of valid schedules that mean something else in the scheduler they were probably copied from. Dcron's interpretation cannot change, because stored jobs rely on it.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary>Schedules joined by <c>|</c>, as in <c>0 4 13 * * | 0 4 * * 5</c>: due whenever any part is, and only once if several are. It expresses a crontab line that restricts both the day of month and the day of week.</summary>

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;

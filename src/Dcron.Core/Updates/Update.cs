@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Updates;

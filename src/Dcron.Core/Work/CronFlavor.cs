@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Core.Work;
 
 /// <summary>The differences between the cron daemons that a node can replace. They agree on daylight saving time.</summary>

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Text.Json;
-using Dcron.Core.Trust;
 
 namespace Dcron.Node.Certificates;
 

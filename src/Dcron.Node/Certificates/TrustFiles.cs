@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Actors.Trust;
-using Dcron.Core.Trust;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Certificates;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Application.Alerts;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Node.Configuration;
 

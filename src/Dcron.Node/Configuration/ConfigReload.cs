@@ -1,9 +1,7 @@
-using System.Collections.Immutable;
 using Akka.Configuration;
 using Akka.Configuration.Hocon;
 using Dcron.Application.Alerts;
 using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Policy;

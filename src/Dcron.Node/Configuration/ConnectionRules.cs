@@ -1,4 +1,3 @@
-using Dcron.Core.Nodes;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Connectors;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Work;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Platform;
 

@@ -1,6 +1,5 @@
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
-using Dcron.Core.Work;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Policy;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;

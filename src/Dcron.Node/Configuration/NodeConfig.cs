@@ -1,5 +1,4 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Net;
 using Akka.Configuration;
 using Dcron.Actors.Settings;
@@ -11,7 +10,6 @@ using Dcron.Application.Alerts;
 using Dcron.Application.Options;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Nodes;
 using Dcron.Node.Certificates;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hocon;

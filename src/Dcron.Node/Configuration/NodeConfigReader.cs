@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Net;
 using System.Text.RegularExpressions;
@@ -6,7 +5,6 @@ using Akka.Cluster.SBR;
 using Akka.Configuration;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hocon;
 

@@ -1,5 +1,4 @@
 using System.Net;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Configuration;

@@ -1,10 +1,8 @@
-using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dcron.Api.SignIn;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Trust;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

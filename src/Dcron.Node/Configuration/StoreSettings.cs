@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Configuration;
-using Dcron.Core.Nodes;
 using Dcron.Node.Hocon;
 using Dcron.Storage.Options;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Hocon;
 

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>One <c>path = value</c> of a file, before its substitutions are resolved.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>The configuration is invalid. Lists every problem with its key or position.</summary>

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Node.Hocon;
 
 /// <summary>Parses one HOCON text into assignments in a single pass. Akka's parser is unsuitable for user input: ordinary typos make it loop or overflow the stack, it ignores unmatched brackets, and its errors quote the text.</summary>

@@ -13,7 +13,6 @@ using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Alerts.Managed;
 using Dcron.Application.RunReports;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;

@@ -5,7 +5,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Application.Access;
 using Dcron.Core.Access;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;

@@ -4,7 +4,6 @@ using Dcron.Application.Access;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Files;
 using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Runners.Platform;
 

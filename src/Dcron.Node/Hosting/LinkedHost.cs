@@ -5,7 +5,6 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
-using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;

@@ -30,7 +30,6 @@ using Dcron.Application.Events;
 using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Health;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Telemetry;

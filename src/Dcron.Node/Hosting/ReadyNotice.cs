@@ -5,7 +5,6 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Telemetry;
 using Microsoft.AspNetCore.Hosting.Server;

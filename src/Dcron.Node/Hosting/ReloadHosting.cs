@@ -3,7 +3,6 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Settings;
 using Dcron.Application.Alerts;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;

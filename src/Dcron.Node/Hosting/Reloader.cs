@@ -1,5 +1,4 @@
 using Dcron.Actors.Primitives;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Logging;

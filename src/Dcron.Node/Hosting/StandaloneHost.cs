@@ -4,7 +4,6 @@ using Dcron.Api;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Health;
-using Dcron.Core.Nodes;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Telemetry;

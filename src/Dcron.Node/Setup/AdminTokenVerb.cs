@@ -1,5 +1,4 @@
 using Dcron.Application.Access;
-using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Runners.Platform;
 

@@ -1,7 +1,5 @@
 using System.Net;
 using System.Security.Cryptography;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

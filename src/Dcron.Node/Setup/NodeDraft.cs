@@ -1,11 +1,7 @@
 using System.Collections;
-using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
-using Dcron.Core.Work;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

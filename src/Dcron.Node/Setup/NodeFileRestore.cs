@@ -1,5 +1,3 @@
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

@@ -1,5 +1,3 @@
-using Dcron.Core.Work;
-
 namespace Dcron.Node.Setup;
 
 /// <summary>What <c>service install</c> records in the unit file, so that <c>uninstall</c> can undo it. systemd ignores that section.</summary>

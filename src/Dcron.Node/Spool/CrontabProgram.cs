@@ -1,6 +1,5 @@
 using System.Runtime.Versioning;
 using System.Text;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;

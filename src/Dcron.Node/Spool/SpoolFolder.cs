@@ -1,5 +1,4 @@
 using System.Runtime.Versioning;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Spool;

@@ -1,7 +1,6 @@
 using System.Net.Sockets;
 using System.Runtime.Versioning;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using ILogger = Serilog.ILogger;
 

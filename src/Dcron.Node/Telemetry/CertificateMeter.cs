@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Dcron.Actors.Trust;
-using Dcron.Core.Trust;
 
 namespace Dcron.Node.Telemetry;
 

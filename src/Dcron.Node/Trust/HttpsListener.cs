@@ -1,6 +1,5 @@
 using System.Net.Security;
 using Dcron.Actors.Trust;
-using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Microsoft.AspNetCore.Server.Kestrel.Core;

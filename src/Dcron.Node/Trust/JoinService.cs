@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Primitives;
@@ -9,8 +8,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Audit;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

@@ -1,6 +1,4 @@
 using System.Data.Common;
-using Dcron.Core.Nodes;
-using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Storage.EtcdMembers;

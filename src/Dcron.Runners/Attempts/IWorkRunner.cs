@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Dcron.Runners.Output;
 using Dcron.Runners.Secrets;
 

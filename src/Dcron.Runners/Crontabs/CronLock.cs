@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using Microsoft.Win32.SafeHandles;
 

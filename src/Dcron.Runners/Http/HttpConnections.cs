@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Dcron.Core.Work;
 using Dcron.HttpHandlers;
 
 namespace Dcron.Runners.Http;

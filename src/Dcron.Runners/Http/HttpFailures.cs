@@ -1,5 +1,3 @@
-using Dcron.Core.Work;
-
 namespace Dcron.Runners.Http;
 
 /// <summary>Describes failed HTTP requests for the user.</summary>

@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Work;
 
 namespace Dcron.Runners.Http;
 

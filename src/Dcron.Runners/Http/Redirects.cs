@@ -1,5 +1,4 @@
 using System.Net;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Dcron.Core.Executions;
 using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Output;

@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Output;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-
 namespace Dcron.Runners.Platform;
 
 /// <summary>The executable of this process.</summary>

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Connectors;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Policy;

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
-
 namespace Dcron.Runners.Policy;
 
 /// <summary>

@@ -1,5 +1,4 @@
 using Dcron.Core.Connectors;
-using Dcron.Core.Work;
 
 namespace Dcron.Runners.Policy;
 

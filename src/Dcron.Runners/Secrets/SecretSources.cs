@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Executions;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 

@@ -1,4 +1,3 @@
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;

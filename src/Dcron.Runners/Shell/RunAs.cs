@@ -1,4 +1,3 @@
-using Dcron.Core.Work;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;
 

@@ -1,6 +1,5 @@
 using System.IO.Pipes;
 using System.Runtime.Versioning;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell;

@@ -1,4 +1,3 @@
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Cron;
 

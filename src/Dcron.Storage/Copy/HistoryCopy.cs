@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Dcron.Actors.History.Packs;
-using Dcron.Core.Executions;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Formats;

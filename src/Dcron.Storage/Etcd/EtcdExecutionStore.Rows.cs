@@ -1,7 +1,5 @@
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Mvccpb;

@@ -4,8 +4,6 @@ using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using Dcron.Core.Nodes;
 using Dcron.Storage.Sql;
 

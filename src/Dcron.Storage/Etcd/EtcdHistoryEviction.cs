@@ -1,5 +1,4 @@
 using Akka.Persistence.Etcd.Client;
-using Dcron.Core.History;
 using Etcdserverpb;
 using Google.Protobuf;
 

@@ -1,9 +1,6 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

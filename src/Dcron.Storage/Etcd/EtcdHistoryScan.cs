@@ -3,7 +3,6 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Core.History;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Core.Membership;
 using Dcron.Storage.Formats;

@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.History.Packs;
-using Dcron.Core.History;
 using Dcron.Core.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Executions;
 
 namespace Dcron.Storage.Formats;
 

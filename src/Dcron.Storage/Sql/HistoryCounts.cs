@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dcron.Actors.Protocol;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

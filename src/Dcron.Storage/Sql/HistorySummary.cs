@@ -1,8 +1,6 @@
 using System.Data.Common;
 using System.Globalization;
 using System.Text.Json;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

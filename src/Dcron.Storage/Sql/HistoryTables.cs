@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Data.Common;
 using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 using Dcron.Core.Work;
 using Dcron.Storage.Formats;
 using LinqToDB.Mapping;

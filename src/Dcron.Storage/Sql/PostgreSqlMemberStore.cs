@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Membership;
 using Dcron.Storage.Formats;
 using Npgsql;

@@ -1,8 +1,6 @@
 using System.Data.Common;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

@@ -1,10 +1,7 @@
-using System.Collections.Immutable;
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 using Dcron.Core.Nodes;
 using LinqToDB;
 using LinqToDB.Async;

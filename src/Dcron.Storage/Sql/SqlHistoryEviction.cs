@@ -1,5 +1,4 @@
 using Dcron.Actors.History;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

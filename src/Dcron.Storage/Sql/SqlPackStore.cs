@@ -1,7 +1,6 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Dcron.Actors.History.Packs;
-using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 

@@ -1,6 +1,4 @@
 using System.Security.Claims;
-using Dcron.Application.Access;
-using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Components.Authorization;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 

@@ -1,6 +1,3 @@
-using Dcron.Actors.Protocol;
-using Dcron.Application.Errors;
-
 namespace Dcron.Ui.Access;
 
 /// <summary>Tracks a page's request to the cluster: whether it is in progress, and why it failed.</summary>

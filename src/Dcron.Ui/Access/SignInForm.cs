@@ -1,5 +1,3 @@
-using Dcron.Core.Identity;
-
 namespace Dcron.Ui.Access;
 
 /// <summary>What the sign-in page shows.</summary>

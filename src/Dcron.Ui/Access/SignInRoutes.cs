@@ -1,13 +1,9 @@
 using Dcron.Actors.Audit;
-using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Api.SignIn;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Audit;
-using Dcron.Core.Identity;
 using Dcron.Core.Trust;
 using Microsoft.AspNetCore.Http.HttpResults;
 using Microsoft.AspNetCore.Mvc;

@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Calendars;
 

@@ -1,15 +1,8 @@
 using System.Globalization;
 using System.Text.Json;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Application.Access;
 using Dcron.Application.Calendars;
-using Dcron.Application.Errors;
 using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Identity;
 using Dcron.Ui.Access;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Live;

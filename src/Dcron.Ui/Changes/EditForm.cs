@@ -1,7 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Core.Changes;
-using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Changes;
 

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Core.Channels;
-using Dcron.Core.Documents;
 
 namespace Dcron.Ui.Channels;
 

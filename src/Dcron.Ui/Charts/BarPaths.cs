@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Dcron.Application.Access;
 using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;

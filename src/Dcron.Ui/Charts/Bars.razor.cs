@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Application.Access;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Dcron.Application.Access;
 
 namespace Dcron.Ui.Charts;
 

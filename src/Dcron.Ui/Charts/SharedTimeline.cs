@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Dcron.Application.Access;
 using Dcron.Core.History;
 
 namespace Dcron.Ui.Charts;

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Application.Access;
 using Dcron.Core.History;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

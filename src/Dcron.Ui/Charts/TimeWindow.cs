@@ -1,6 +1,4 @@
 using System.Globalization;
-using Dcron.Actors.Projection;
-using Dcron.Core.Executions;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

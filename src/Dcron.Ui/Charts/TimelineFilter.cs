@@ -1,6 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Application.Access;
-using Dcron.Core.Definitions;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Charts;

@@ -1,6 +1,4 @@
 using System.Text.Json.Nodes;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Ui.Access;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

@@ -1,12 +1,8 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Dcron.Core.Yaml;
 using Dcron.Ui.Parts;

@@ -1,9 +1,5 @@
 using System.Globalization;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Schedules;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Projection;
 using Dcron.Application.Jobs;
 using Dcron.Core.Crontabs;
 using Dcron.Ui.Live;

@@ -1,6 +1,4 @@
-using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
-using Dcron.Application.Errors;
 using Dcron.Application.Migration;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

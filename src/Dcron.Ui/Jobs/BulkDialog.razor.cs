@@ -1,5 +1,4 @@
 using Dcron.Core.Changes;
-using Dcron.Core.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

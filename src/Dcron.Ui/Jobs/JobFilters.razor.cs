@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Ui.Jobs;
 
 /// <summary>A row of the job list: one job, or a per-node crontab line that several nodes have in files of the same name.</summary>

@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using System.Text;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;

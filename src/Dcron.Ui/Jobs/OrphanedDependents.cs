@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Ui.Jobs;
 
 /// <summary>Finds the remaining jobs that lose an upstream job in a deletion.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Core.Jobs;
 using Dcron.Ui.Now;
 using Microsoft.AspNetCore.Components.Web.Virtualization;
 

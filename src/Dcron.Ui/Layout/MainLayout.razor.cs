@@ -1,4 +1,3 @@
-using Dcron.Application.Access;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

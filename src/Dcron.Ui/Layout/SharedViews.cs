@@ -1,8 +1,6 @@
 using System.Runtime.CompilerServices;
-using Dcron.Application.Access;
 using Dcron.Application.Events;
 using Dcron.Application.Health;
-using Dcron.Core.Identity;
 using Dcron.Ui.Charts;
 using Dcron.Ui.Live;
 using Dcron.Ui.Now;

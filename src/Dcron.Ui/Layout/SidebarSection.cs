@@ -1,4 +1,3 @@
-using Dcron.Core.Identity;
 using MudBlazor;
 
 namespace Dcron.Ui.Layout;

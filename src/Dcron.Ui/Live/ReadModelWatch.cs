@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-
 namespace Dcron.Ui.Live;
 
 /// <summary>Notifies components of new read model versions, no faster than they can render.</summary>

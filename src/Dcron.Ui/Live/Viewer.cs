@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Schedules;
-
 namespace Dcron.Ui.Live;
 
 /// <summary>The user's display preferences. <c>ui.js</c> writes them to cookies before the first paint, so that the server's first render has the right theme and time zone.</summary>

@@ -1,8 +1,4 @@
-using System.Collections.Immutable;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Nodes;
-using Dcron.Core.Definitions;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
 using Dcron.Ui.Access;

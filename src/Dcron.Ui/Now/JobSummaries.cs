@@ -1,8 +1,5 @@
 using System.Collections.Concurrent;
-using Dcron.Actors.Projection;
-using Dcron.Core.Definitions;
 using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Ui.Now;
 
 /// <summary>Running, waiting and upcoming work: the first few of each, with totals.</summary>

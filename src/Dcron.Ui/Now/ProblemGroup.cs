@@ -1,6 +1,4 @@
 using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Now;
 

@@ -1,15 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
 using Dcron.Application.Changes;
-using Dcron.Application.Errors;
 using Dcron.Core.Changes;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Editor;
 using Dcron.Ui.Live;

@@ -1,9 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 using Dcron.Core.RunReports;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

@@ -1,11 +1,5 @@
-using System.Collections.Immutable;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
 using Dcron.Application.Audit;
-using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

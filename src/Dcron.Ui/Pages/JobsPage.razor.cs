@@ -1,8 +1,4 @@
 using System.Globalization;
-using Dcron.Actors.Projection;
-using Dcron.Application.Access;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;

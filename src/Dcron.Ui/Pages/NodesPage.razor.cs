@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Application.Nodes;
 using Dcron.Core.Nodes;
 using Dcron.Ui.Live;

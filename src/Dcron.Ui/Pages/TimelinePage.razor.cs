@@ -1,12 +1,4 @@
-using System.Collections.Immutable;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
-using Dcron.Application.Errors;
-using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Jobs;
 using Dcron.Ui.Charts;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;

@@ -1,7 +1,3 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Errors;
 using Dcron.Core.History;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;

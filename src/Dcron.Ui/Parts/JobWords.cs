@@ -1,8 +1,5 @@
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
 using Dcron.Core.Findings;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Parts;
 

@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Core.Definitions;
 using Microsoft.AspNetCore.Http.Extensions;
 using Microsoft.AspNetCore.WebUtilities;
 

@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Ui.Parts;
 
 /// <summary>The labels that jobs have, and how many jobs have each.</summary>

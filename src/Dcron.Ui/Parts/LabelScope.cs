@@ -1,5 +1,3 @@
-using Dcron.Actors.Projection;
-using Dcron.Core.Definitions;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.WebUtilities;
 

@@ -1,7 +1,5 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
 using Dcron.Ui.Live;
 
 namespace Dcron.Ui.Parts;

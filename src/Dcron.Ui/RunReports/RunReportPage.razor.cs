@@ -1,12 +1,6 @@
 using Dcron.Actors.Alerts;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
 using Dcron.Application.Audit;
-using Dcron.Application.Errors;
 using Dcron.Application.RunReports;
-using Dcron.Core.Definitions;
 using Dcron.Core.RunReports;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

@@ -1,4 +1,3 @@
-using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
 namespace Dcron.Ui.Runs;

@@ -1,7 +1,4 @@
 using System.Globalization;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Errors;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 

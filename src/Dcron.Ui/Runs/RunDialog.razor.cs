@@ -1,14 +1,5 @@
-using System.Collections.Immutable;
-using Dcron.Actors.Client;
-using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
 using Dcron.Application.Changes;
-using Dcron.Application.Errors;
 using Dcron.Application.Jobs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

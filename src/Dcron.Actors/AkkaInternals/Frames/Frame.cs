@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Wire;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.AkkaInternals.Frames;
 

@@ -1,6 +1,4 @@
 using Akka.Event;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Text;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

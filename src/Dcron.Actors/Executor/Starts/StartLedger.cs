@@ -1,10 +1,6 @@
-using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Akka.Event;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

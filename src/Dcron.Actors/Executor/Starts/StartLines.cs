@@ -1,6 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

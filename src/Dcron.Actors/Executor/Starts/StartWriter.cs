@@ -1,9 +1,6 @@
 using System.Buffers;
 using System.Buffers.Text;
 using System.Text;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

@@ -1,6 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

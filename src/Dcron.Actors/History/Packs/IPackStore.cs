@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Actors.History.Packs;
 

@@ -1,7 +1,5 @@
 using System.Buffers.Binary;
 using System.Text;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
 
 namespace Dcron.Actors.History.Packs;
 

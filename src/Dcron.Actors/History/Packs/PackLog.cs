@@ -1,5 +1,4 @@
 using System.Buffers;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History.Packs;
 

@@ -1,6 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-
 namespace Dcron.Actors.History.Packs;
 
 // Queries for a single job.

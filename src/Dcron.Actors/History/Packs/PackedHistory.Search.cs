@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
 
 namespace Dcron.Actors.History.Packs;
 

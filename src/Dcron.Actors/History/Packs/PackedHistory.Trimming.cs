@@ -1,5 +1,3 @@
-using Dcron.Core.Definitions;
-
 namespace Dcron.Actors.History.Packs;
 
 public sealed partial class PackedHistory

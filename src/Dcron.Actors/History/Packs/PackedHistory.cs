@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>A store's history, as rows plus packs, which hold simple successful results under high load. Queries behave as if every result had a row. Packing does no lookup, so an attempt may be in several packs and a row. Readers then choose the record that an upsert would have kept.</summary>

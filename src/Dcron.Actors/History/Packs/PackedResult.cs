@@ -1,7 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Work;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>A decoded pack entry, linked by <see cref="Previous"/> to the other entries of its execution. Due is in Unix seconds, and the other times in milliseconds.</summary>

@@ -3,7 +3,6 @@ using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.History.Packs;
 

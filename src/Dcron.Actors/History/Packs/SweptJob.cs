@@ -1,7 +1,5 @@
 using System.Numerics;
 using System.Runtime.InteropServices;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History.Packs;
 

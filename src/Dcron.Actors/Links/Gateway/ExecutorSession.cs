@@ -2,8 +2,6 @@ using System.Net;
 using Akka.Actor;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Remoting;
-using Dcron.Core.Executor;
-using Dcron.Core.Links;
 
 namespace Dcron.Actors.Links.Gateway;
 

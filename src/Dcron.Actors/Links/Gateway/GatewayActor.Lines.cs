@@ -3,9 +3,6 @@ using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
-using Dcron.Core.Executor;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 

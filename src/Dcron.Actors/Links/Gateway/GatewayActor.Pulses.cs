@@ -2,9 +2,6 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executor;
-using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Trust;
-using Dcron.Core.Links;
 
 namespace Dcron.Actors.Links.Gateway;
 

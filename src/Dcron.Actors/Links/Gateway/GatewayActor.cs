@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
@@ -8,9 +7,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
-using Dcron.Core.Executor;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;

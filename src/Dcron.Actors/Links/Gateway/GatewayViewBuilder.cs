@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Links;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Links.Gateway;
 

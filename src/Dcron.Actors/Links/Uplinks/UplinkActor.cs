@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka;
 using Akka.Actor;
 using Akka.Event;
@@ -7,9 +6,6 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
-using Dcron.Core.Executor;
-using Dcron.Core.Links;
-using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Links.Uplinks;
 

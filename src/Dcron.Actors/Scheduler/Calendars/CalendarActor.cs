@@ -3,11 +3,6 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 

@@ -1,7 +1,5 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.ClusterState;
-using Dcron.Core.Calendars;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 

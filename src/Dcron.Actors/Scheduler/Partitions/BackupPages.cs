@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Wire;
-using Dcron.Core.Alerts;
-using Dcron.Core.Backups;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

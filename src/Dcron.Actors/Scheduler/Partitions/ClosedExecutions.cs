@@ -1,9 +1,4 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.History;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,11 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
-using Dcron.Core.Work;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Builds one partition's part of a node's <see cref="CrontabOrders"/>.</summary>

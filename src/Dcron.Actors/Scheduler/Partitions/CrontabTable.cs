@@ -1,10 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executor;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 using LineKey = (string Schedule, string Command);
 
 namespace Dcron.Actors.Scheduler.Partitions;

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>A partition's deleted jobs that can be restored. It keeps the latest for each name and label set, so that one team's deletion does not replace another's. They are stored apart from live jobs, derived from events, and included in snapshots. Over the size limit, the oldest entries of the label that uses the most space are dropped.</summary>

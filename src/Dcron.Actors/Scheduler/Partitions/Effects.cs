@@ -1,12 +1,3 @@
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
-using Dcron.Core.Updates;
-using Dcron.Core.Work;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>The side effects of a durable event: orders to executors, history records and updates for subscribers.</summary>

@@ -1,8 +1,5 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

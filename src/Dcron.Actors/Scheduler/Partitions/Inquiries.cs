@@ -1,6 +1,3 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Tracks the jobs that wait for a parent, and when to ask whether its result will still come. Can be rebuilt from the job states.</summary>

@@ -1,11 +1,8 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

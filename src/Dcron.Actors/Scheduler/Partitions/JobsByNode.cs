@@ -1,6 +1,3 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Finds the jobs on a node during one round. When many nodes change at once, as in a failover, it builds an index instead of scanning all jobs for each node. A permanent index would slow down every run.</summary>

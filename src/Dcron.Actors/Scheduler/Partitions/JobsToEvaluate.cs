@@ -1,7 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Alerts;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,7 +1,4 @@
-using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Core.Executor;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Records which executors were available to a partition, for later queries. A change does not trigger a journal write, but is saved with the next events, since earlier decisions did not depend on it. A successor observes any lost change again.</summary>

@@ -1,10 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executor;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Applies <see cref="OutcomeCheck"/> to all jobs of a partition, and keeps the problems that persist. The delay prevents false alarms from a failover, a clock jump or a report in flight. Not durable: a successor finds the problems again.</summary>

@@ -1,16 +1,9 @@
-using System.Collections.Immutable;
 using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
 using Dcron.Actors.Notices;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
-using Dcron.Core.Calendars;
-using Dcron.Core.Definitions;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
@@ -13,11 +12,6 @@ using Dcron.Actors.Upgrades;
 using Dcron.Actors.Watchdog;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Journal;
-using Dcron.Core.Executions;
-using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

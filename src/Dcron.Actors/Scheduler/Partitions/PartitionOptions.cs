@@ -1,6 +1,5 @@
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,9 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

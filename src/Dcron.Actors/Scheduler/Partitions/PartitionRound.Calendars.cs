@@ -1,7 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Definitions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,7 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound

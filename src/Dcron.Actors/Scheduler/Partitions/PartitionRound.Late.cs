@@ -1,9 +1,5 @@
 using Akka.Event;
 using Dcron.Actors.History;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,8 +1,3 @@
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 // Reconciles an executor's ledger with the attempts planned on it.

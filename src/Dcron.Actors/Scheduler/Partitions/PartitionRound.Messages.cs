@@ -1,6 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,7 +1,3 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound

@@ -1,6 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

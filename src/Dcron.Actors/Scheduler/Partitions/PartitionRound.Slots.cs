@@ -1,6 +1,3 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound

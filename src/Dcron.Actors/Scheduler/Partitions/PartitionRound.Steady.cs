@@ -1,8 +1,3 @@
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 // The fast path for steady jobs, which bypasses the rules. A result of false means that the rules continue from the current state.

@@ -1,15 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Access;
-using Dcron.Core.Definitions;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
-using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Executions;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Results that the scheduler presumed without a report, kept to distinguish a late result from a duplicate. Bounded and not durable.</summary>

@@ -1,5 +1,4 @@
 using Akka.Event;
-using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

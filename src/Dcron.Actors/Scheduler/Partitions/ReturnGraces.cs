@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Nodes;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Departed processes whose attempts stay open until their node returns, or until the doubt grace or return grace expires. Not durable: after a failover the scheduler finds the same attempts on a non-member, and waits again.</summary>

@@ -1,5 +1,3 @@
-using Dcron.Core.Jobs;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>Tracks the parent results that dependent jobs have not acknowledged, and which are in flight. Can be rebuilt from the job states.</summary>

@@ -1,6 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Executor;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

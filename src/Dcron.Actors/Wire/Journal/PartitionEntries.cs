@@ -2,8 +2,6 @@ using System.Buffers.Binary;
 using System.IO.Compression;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;

@@ -1,10 +1,7 @@
 using System.Buffers;
-using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Application.Jobs;
 using Dcron.Core.Calendars;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native.Bulk;
 

@@ -3,7 +3,6 @@ using System.Text.Json;
 using Dcron.Api.Http;
 using Dcron.Application.Dkron;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Native.Bulk;
 

@@ -4,9 +4,6 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Jobs;
-using Dcron.Contracts.Responses;
-using Dcron.Core.Definitions;
-using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Http.Features;
 using Microsoft.Net.Http.Headers;
 

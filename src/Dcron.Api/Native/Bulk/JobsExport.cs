@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Application.Access;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native.Bulk;
 

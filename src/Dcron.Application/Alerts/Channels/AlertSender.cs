@@ -1,8 +1,6 @@
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Protocol;
 using Dcron.Application.RunReports;
-using Dcron.Core.Alerts;
-using Dcron.Core.RunReports;
 
 namespace Dcron.Application.Alerts.Channels;
 

@@ -4,8 +4,6 @@ using System.Security.Cryptography;
 using System.Text;
 using Dcron.Application.Notifications;
 using Dcron.Application.Webhooks;
-using Dcron.Core.Alerts;
-using Dcron.Core.Work;
 
 namespace Dcron.Application.Alerts.Channels;
 

@@ -1,8 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Alerts;
-using Dcron.Core.Documents;
 
 namespace Dcron.Application.Alerts.Channels;
 

@@ -1,4 +1,3 @@
-using Dcron.Core.Alerts;
 using MailKit.Net.Smtp;
 using MimeKit;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Alerts;
-
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>A notification as plain text, independent of the channel type. It has one section per cause.</summary>

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Text;
 using System.Text.Json;
-using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts.Channels;
 

@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Channels;
 using Dcron.Actors.Primitives;
-using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
 using Microsoft.Extensions.Logging;
 

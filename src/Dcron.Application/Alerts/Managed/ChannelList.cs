@@ -1,6 +1,5 @@
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Channels;
-using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
 
 namespace Dcron.Application.Alerts.Managed;

@@ -1,12 +1,7 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Channels;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
-using Dcron.Contracts.Errors;
-using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
-using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
 using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
 
 namespace Dcron.Application.Alerts.Managed;

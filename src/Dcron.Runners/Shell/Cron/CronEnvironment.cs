@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Cron;

@@ -1,6 +1,5 @@
 using System.Net;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 

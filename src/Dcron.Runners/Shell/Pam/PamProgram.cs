@@ -1,7 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
-using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Shell.Pam;

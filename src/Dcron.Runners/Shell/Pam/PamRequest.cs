@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Cron;

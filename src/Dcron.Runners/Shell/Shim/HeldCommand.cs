@@ -1,4 +1,3 @@
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;

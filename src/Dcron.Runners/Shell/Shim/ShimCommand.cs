@@ -1,5 +1,4 @@
 using Dcron.Core.Nodes;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
 

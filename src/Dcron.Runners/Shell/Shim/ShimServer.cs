@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using System.Net.Sockets;
 using System.Runtime.Versioning;
-using Dcron.Core.Executions;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;

@@ -1,6 +1,4 @@
-using System.Collections.Immutable;
 using System.Text;
-using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;

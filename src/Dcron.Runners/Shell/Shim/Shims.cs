@@ -1,7 +1,5 @@
-using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
-using Dcron.Core.Executions;
 using Dcron.Core.Primitives;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
